@@ -157,8 +157,15 @@ export function formatAlertMitigated({ down, unknown }: InstanceImpact): string 
   return `The alert has ended, but ${still}, so the incident is not resolved yet.`;
 }
 
-export function formatRelapse({ cluster, id }: Incident, title: string): string {
-  return `${cluster}: incident ${id} was reopened, and continues in its thread. ${title}.`;
+export type Relapse = 'reopened' | 'escalated' | 'unacknowledged';
+
+export function formatRelapse({ cluster, id, severity }: Incident, relapse: Relapse, title: string): string {
+  const change = {
+    reopened: 'was reopened',
+    escalated: `is now ${severity}`,
+    unacknowledged: 'has a new alert',
+  }[relapse];
+  return `${cluster}: incident ${id} ${change}, and continues in its thread. ${title}.`;
 }
 
 export function formatPartialRecovery(members: readonly string[], titles: readonly string[]): string {

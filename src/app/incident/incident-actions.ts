@@ -11,19 +11,29 @@ const STATE_BUTTONS = ['acknowledge', 'mitigate', 'resolve'] as const;
 export const INCIDENT_BUTTONS = [...STATE_BUTTONS, 'recover'] as const;
 export type IncidentButton = (typeof INCIDENT_BUTTONS)[number];
 
-export function buildIncidentActions(
-  key: string,
+type StateButton = (typeof STATE_BUTTONS)[number];
+
+/**
+ * While an alert fires, one tap must not declare it over, so only the commands and the buttons of older cards can
+ * mitigate or resolve the incident.
+ */
+export function listStateButtons(
   incident: Incident,
-  { highlightsAcknowledge = false }: { readonly highlightsAcknowledge?: boolean } = {},
-): readonly Action[] {
-  return STATE_BUTTONS.filter((button) => isAvailable(button, incident)).map((button) => ({
-    ...buildButton(button, incident),
-    ...(button === 'acknowledge' && highlightsAcknowledge && { style: 'primary' }),
-    token: deriveIncidentToken(key, incident, button),
-  }));
+  { hasAlert }: { readonly hasAlert: boolean },
+): readonly StateButton[] {
+  return STATE_BUTTONS.filter((button) => isAvailable(button, incident) && (button === 'acknowledge' || !hasAlert));
 }
 
-/** Returns the button that the token belongs to, if the incident currently shows that button. */
+export function buildIncidentAction(
+  key: string,
+  incident: Incident,
+  button: StateButton,
+  style: Action['style'] = 'plain',
+): Action {
+  return { ...buildButton(button, incident), style, token: deriveIncidentToken(key, incident, button) };
+}
+
+/** Returns the button that the token belongs to, if the incident's state allows it. */
 export function findIncidentButton(key: string, incident: Incident, token: string): IncidentButton | undefined {
   // Monitoring can resolve the incident while a user is typing its summary.
   const isLate = (button: IncidentButton): boolean => button === 'resolve' && isResolvedAutomatically(incident);
@@ -46,15 +56,15 @@ function isAvailable(button: IncidentButton, incident: Incident): boolean {
   return INCIDENT_TRANSITIONS[button].includes(incident.state);
 }
 
-function buildButton(button: (typeof STATE_BUTTONS)[number], incident: Incident): Omit<Action, 'token'> {
+function buildButton(button: StateButton, incident: Incident): Omit<Action, 'token' | 'style'> {
   switch (button) {
     case 'acknowledge':
-      return { label: 'Acknowledge', style: 'plain', confirm: null, command: `incident ack ${incident.id}` };
+      return { label: 'Acknowledge', confirm: null, command: `incident ack ${incident.id}` };
     case 'mitigate':
-      return { label: 'Mark mitigated', style: 'plain', confirm: null, command: `incident mitigate ${incident.id}` };
+      return { label: 'Mark mitigated', confirm: null, command: `incident mitigate ${incident.id}` };
     case 'resolve': {
       const ask = { ...buildResolveDialog(incident), required: false };
-      return { label: 'Resolve', style: 'plain', confirm: null, ask, command: `incident resolve ${incident.id}` };
+      return { label: 'Resolve', confirm: null, ask, command: `incident resolve ${incident.id}` };
     }
     default:
       return assertNever(button);

@@ -47,7 +47,12 @@ import { replyWithProblem, refuse } from '../context/error-replies.ts';
 import { findRoleRefusal } from '../context/role-checks.ts';
 import { listCardAddresses } from '../routing/card-addresses.ts';
 import { findCardLink } from '../routing/card-link.ts';
-import { isRecurrence, takeProblems, warrantsIncident } from '../../domain/incident/incident-record.ts';
+import {
+  isRecurrence,
+  listUndismissed,
+  takeProblems,
+  warrantsIncident,
+} from '../../domain/incident/incident-record.ts';
 import { findLatestNote, saveLeadAccount } from './handover.ts';
 import { refreshIncidentCards } from '../problems/record-probe.ts';
 import { INCIDENT_CARD } from '../../messages/cards/incident.ts';
@@ -158,7 +163,7 @@ export async function openIncident(
 /** A new incident takes the outages at its first probe. One that is reopened without any is left to users. */
 function takeOutages({ deps }: CommandContext, incident: Incident, how: 'joined' | 'reopened'): Promise<void> {
   return updateIncidentRecord(deps.store, incident, (owned, record) => {
-    const outages = record.problems.filter(warrantsIncident);
+    const outages = how === 'joined' ? listUndismissed(owned, record) : record.problems.filter(warrantsIncident);
     const isLeftToUsers = owned.isLeftToUsers || (how === 'reopened' && outages.length === 0);
     return { ...takeProblems(owned, record, outages), isLeftToUsers };
   });
@@ -228,8 +233,8 @@ export async function changeIncident(
   const action = change.kind === 'acknowledge' && severity === null ? 'intervene' : 'operate';
   const refusal = findRoleRefusal(ctx.person, action, requireCluster(ctx.deps, incident.cluster));
   if (refusal !== null) return refuse(ctx, formatRefusedActionTitle('change', incident.id), refusal);
-  const remaining =
-    change.kind === 'resolve' && incident.state !== 'resolved' ? await findRemaining(ctx, incident) : null;
+  const isEnding = (change.kind === 'resolve' || change.kind === 'mitigate') && incident.state !== 'resolved';
+  const remaining = isEnding ? await findRemaining(ctx, incident) : null;
   const moment = { at: ctx.deps.clock.nowMs(), by: formatPerson(ctx.person) };
   const effective = await adaptToResolution(ctx, incident, change);
   // The others go first, because each would get a card of its own once this one is closed.

@@ -80,8 +80,8 @@ export async function loadIncidentRecord(store: Store, incident: Incident): Prom
 }
 
 /**
- * Builds the first record of an unresolved incident, which takes the outages that are open. Monitoring's incident leaves
- * out those that a user has dismissed. One that an older Lockstep has opened keeps what has ended in it.
+ * Builds the first record of an unresolved incident, which takes the outages that are open. Only the request for a repair
+ * also takes those that a user has dismissed. One that an older Lockstep has opened keeps what has ended in it.
  */
 export async function startIncidentRecord(
   store: Store,
@@ -99,7 +99,7 @@ export async function startIncidentRecord(
       ? earlier.instances.filter(({ totals }) => totals.length > 0).map((instance) => ({ ...instance, current: null }))
       : [],
     isPartial: hasPast && earlier.isPartial,
-    dismissed: origin === 'watch' ? await loadDismissed(store, incident, record) : {},
+    dismissed: origin === 'recover' ? {} : await loadDismissed(store, incident, record),
   };
   const owned = takeProblems(start, record, listUndismissed(start, record));
   return { ...owned, isLeftToUsers: origin === 'person' && listOpenProblems(owned).length === 0 };

@@ -23,7 +23,8 @@ import type { RenderedMessage } from '../../ports/chat.ts';
 import { buildCommandActions, getCommandLabel, type CommandButton } from '../button-tokens/command-button.ts';
 import { findCluster } from '../context/cluster-lookup.ts';
 import { findLatestNote, findPrecedingRun } from '../incident/handover.ts';
-import { buildIncidentActions } from '../incident/incident-actions.ts';
+import { buildIncidentAction, listStateButtons } from '../incident/incident-actions.ts';
+import { findUnansweredCall } from '../incident/unanswered-call.ts';
 import { loadPackaging } from '../status/run-history.ts';
 import { loadApprovalValidity } from './approvers.ts';
 import { getApproverMentions, loadIncidentMentions } from './mentions.ts';
@@ -97,7 +98,11 @@ async function withTopic(
 }
 
 /** The card has the button that `status` offers. Unless that plans a repair, Acknowledge is highlighted first. */
-function buildIncidentCardActions(deps: RenderDeps, incident: Incident, next: string | undefined): readonly Action[] {
+function buildIncidentCardActions(
+  deps: RenderDeps,
+  incident: Incident,
+  { next, hasAlert }: { readonly next: string | undefined; readonly hasAlert: boolean },
+): readonly Action[] {
   const { cluster, id, state } = incident;
   if (state === 'resolved') {
     return buildCommandActions(deps.tokenKey, [
@@ -112,10 +117,20 @@ function buildIncidentCardActions(deps: RenderDeps, incident: Incident, next: st
     line,
     style: isRepair || (next !== undefined && state !== 'open') ? 'primary' : 'plain',
   };
-  return [
-    ...buildIncidentActions(deps.tokenKey, incident, { highlightsAcknowledge: !isRepair }),
-    ...buildCommandActions(deps.tokenKey, [main]),
-  ];
+  const stateActions = listStateButtons(incident, { hasAlert }).map((button) =>
+    buildIncidentAction(deps.tokenKey, incident, button, button === 'acknowledge' && !isRepair ? 'primary' : 'plain'),
+  );
+  return [...stateActions, ...buildCommandActions(deps.tokenKey, [main])];
+}
+
+/** The run's buttons are joined by Acknowledge if the run does not answer the last call. */
+async function loadRunCardActions(
+  { store, tokenKey }: RenderDeps,
+  incident: Incident,
+  runActions: readonly Action[],
+): Promise<readonly Action[]> {
+  if ((await findUnansweredCall(store, incident)) === null) return runActions;
+  return [buildIncidentAction(tokenKey, incident, 'acknowledge'), ...runActions];
 }
 
 const READING_COMMANDS = /^(?:doctor|explain|logs|runs|status)\b/;
@@ -159,10 +174,11 @@ async function loadIncidentView(deps: RenderDeps, incident: Incident, platform: 
   // A console prints the run's own approval card directly below.
   const isRepeated = platform === 'console' && run !== null && isPending(run);
   const plan = run === null || isRepeated ? null : await findPlanView(deps, run, platform);
+  const hasAlert = listOpenProblems(owned).some(({ wasAlert }) => wasAlert);
   const actions =
     run === null
-      ? buildIncidentCardActions(deps, incident, next?.command)
-      : (plan?.actions ?? buildRunActions(deps.tokenKey, run));
+      ? buildIncidentCardActions(deps, incident, { next: next?.command, hasAlert })
+      : await loadRunCardActions(deps, incident, plan?.actions ?? buildRunActions(deps.tokenKey, run));
   return {
     incident,
     openedFor: opening?.says?.find((event) => event.code === 'incident-opened')?.title,

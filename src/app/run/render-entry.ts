@@ -16,7 +16,7 @@ import {
 } from '../button-tokens/command-button.ts';
 import { canChange, findCluster } from '../context/cluster-lookup.ts';
 import type { AppDeps } from '../context/deps.ts';
-import { buildIncidentActions } from '../incident/incident-actions.ts';
+import { buildIncidentAction } from '../incident/incident-actions.ts';
 import { findOngoingOutage } from '../problems/stored-outages.ts';
 import { loadIncidentRecord } from '../problems/stored-incident-record.ts';
 import { loadReportSubject, loadRuns, MAX_FILE_ENTRIES, renderExportFile } from '../incident/timeline-export.ts';
@@ -32,8 +32,8 @@ export async function renderEntry(
 ): Promise<RenderedMessage> {
   const pkg = await loadPackaging(deps.store, entry.cluster);
   const run = (entry.run === null ? null : await deps.store.findRun(entry.run)) ?? undefined;
-  const actions = isAlertReminder(entry)
-    ? await loadReminderActions(deps, entry, platform)
+  const actions = asksForAcknowledgment(entry)
+    ? await loadAcknowledgeActions(deps, entry, platform)
     : buildActions(deps, entry, platform);
   const view = { entry, run, impact: await loadImpact(deps, entry), actions };
   const files = entry.kind === 'incident-resolved' ? await renderReportFiles(deps, entry) : [];
@@ -75,19 +75,26 @@ function isAlertReminder({ says }: TimelineEntry): boolean {
   return says?.[0]?.code === 'reminder';
 }
 
+/** Such a message is in the channel, far from the incident's card. */
+function asksForAcknowledgment(entry: TimelineEntry): boolean {
+  const [payload] = entry.says ?? [];
+  if (payload?.code === 'reachable') return payload.mentions === true;
+  return payload?.code === 'relapse' || isAlertReminder(entry);
+}
+
 /** In a shared outage, Acknowledge is that of the card that stands for all its clusters. */
-async function loadReminderActions(
+async function loadAcknowledgeActions(
   deps: RenderDeps,
   { cluster, incident }: TimelineEntry,
   platform: Platform,
 ): Promise<readonly Action[]> {
-  if (platform === 'console' || cluster === null) return [];
+  if (platform === 'console' || cluster === null || incident === null) return [];
   const { store, tokenKey } = deps;
   const shown = findCluster(deps, (await findOngoingOutage(store, cluster))?.lead ?? '');
   const lead = shown === undefined ? null : await store.findOpenIncident(shown.name);
   const acknowledge =
     lead?.state === 'open'
-      ? buildIncidentActions(tokenKey, lead, { highlightsAcknowledge: true }).filter(({ style }) => style === 'primary')
+      ? [buildIncidentAction(tokenKey, lead, 'acknowledge', 'primary')]
       : buildCommandActions(tokenKey, [{ label: 'Acknowledge', line: `incident ack ${incident}`, style: 'primary' }]);
   return [...acknowledge, ...buildCommandActions(tokenKey, [{ label: 'Status', line: `status ${cluster}` }])];
 }

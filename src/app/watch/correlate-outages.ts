@@ -16,12 +16,8 @@ import {
 } from '../../domain/watch/shared-outage.ts';
 import { loadSharedOutages, saveSharedOutage, withOutagesLock } from '../problems/stored-outages.ts';
 import { recordProbeIfPossible, refreshIncidentCards } from '../problems/record-probe.ts';
-import {
-  findHiddenIncident,
-  listNotificationAddresses,
-  publishInChannel,
-  showIncident,
-} from './publish-notification.ts';
+import { findHiddenIncident, listNotificationAddresses, publishInChannel, showIncident } from './post-entries.ts';
+import { requireNewAcknowledgment } from './publish-alert.ts';
 import { getWatchScope, findWatchSetting, getWatchPeriod, isMuted, reportAfresh } from './watch-settings.ts';
 import { listFiringAlerts } from '../../domain/watch/watch-state.ts';
 import { SHARED_OUTAGE } from '../../messages/shared-outage.ts';
@@ -77,6 +73,7 @@ async function callIfHidden(deps: WatchDeps, cluster: ClusterConfig): Promise<vo
   if ((await findHiddenIncident(store, cluster.name)) === null) return;
   if (isMuted(await findWatchSetting(store, cluster.name), clock.nowMs())) return;
   await showIncident(deps, cluster);
+  await requireNewAcknowledgment(deps, cluster.name);
   const payload = { code: 'reachable', since: clock.nowMs(), mentions: true } as const;
   await publishInChannel(deps, cluster, payload, SHARED_OUTAGE.missing([cluster.name]));
   deps.outbox.kick();
@@ -257,6 +254,7 @@ async function regroup(deps: WatchDeps, outage: SharedOutage, peers: readonly Pe
   }
   const speaker = lead ?? findCluster(deps, outage.lead);
   if (speaker === undefined || (!hasReturn && !mentions)) return;
+  for (const { name } of mentions ? open : []) await requireNewAcknowledgment(deps, name);
   const toNames = (clusters: readonly ClusterConfig[]): readonly string[] => clusters.map(({ name }) => name);
   const line = joinSentences(
     hasReturn ? SHARED_OUTAGE.returned(toNames(back)) : null,

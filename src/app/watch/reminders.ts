@@ -5,17 +5,17 @@
 import { listOpenProblems, selectProblems } from '../../domain/incident/incident-record.ts';
 import type { Incident } from '../../domain/incident/incident.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
-import { isDeferred } from '../../domain/run/run.ts';
 import { DAY_MS, HOUR_MS } from '../../domain/time/units.ts';
 import { buildOwnEntry, type NewTimelineEntry, type TimelineEntry } from '../../domain/timeline/timeline.ts';
 import { isPartOf } from '../../domain/watch/shared-outage.ts';
 import { formatAlertReminder, formatPauseReminder } from '../../messages/watch.ts';
 import type { Store } from '../../ports/store.ts';
 import { findCluster } from '../context/cluster-lookup.ts';
+import { findUnansweredCall } from '../incident/unanswered-call.ts';
 import { loadIncidentRecord } from '../problems/stored-incident-record.ts';
 import { loadSharedOutages } from '../problems/stored-outages.ts';
 import { loadRecord } from '../problems/stored-record.ts';
-import { postEntry } from './publish-notification.ts';
+import { postEntry } from './post-entries.ts';
 import type { WatchDeps } from './watch-deps.ts';
 import { findWatchSetting, getWatchPeriod, getWatchScope, isMuted } from './watch-settings.ts';
 
@@ -40,8 +40,10 @@ export async function remindOfPausedRun(deps: WatchDeps, cluster: ClusterConfig)
   });
 }
 
-/** The entries that mention people about an incident. Each starts the intervals afresh. */
-const CALL_KINDS = ['incident-opened', 'incident-reopened', 'incident-worsened'] as const;
+interface WaitingIncident {
+  readonly incident: Incident;
+  readonly call: TimelineEntry;
+}
 
 /** In a shared outage, the first cluster that is waiting posts one reminder for all. */
 export async function remindOfAlert(deps: WatchDeps, cluster: ClusterConfig): Promise<void> {
@@ -53,56 +55,48 @@ export async function remindOfAlert(deps: WatchDeps, cluster: ClusterConfig): Pr
   if (outage?.returnedAt != null) return;
   const group = outage === undefined ? [cluster.name] : [...new Set([outage.lead, ...outage.clusters])];
   const configs = group.flatMap((name) => findCluster(deps, name) ?? []);
-  const waiting = (await Promise.all(configs.map((each) => findWaitingIncident(deps, each)))).flatMap(
-    (incident) => incident ?? [],
-  );
-  if (waiting[0]?.id !== own.id) return;
+  const found = await Promise.all(configs.map((each) => findWaitingIncident(deps, each)));
+  const waiting = found.flatMap((each) => each?.incident ?? []);
+  const { incident, call } = own;
+  if (waiting[0]?.id !== incident.id) return;
 
-  const { call, sent } = await loadMentionHistory(store, own, configs);
   const now = clock.nowMs();
-  if (call === undefined || !isDue(call, sent, now)) return;
+  if (!isDue(call, await listRemindersSince(store, call, configs), now)) return;
   const { record } = await loadRecord(store, cluster.name);
-  const titles = selectProblems(await loadIncidentRecord(store, own), record).map(({ title }) => title);
-  const text = formatAlertReminder(own, waiting, titles, Math.max(0, now - call.recordedAt));
+  const titles = selectProblems(await loadIncidentRecord(store, incident), record).map(({ title }) => title);
+  const text = formatAlertReminder(incident, waiting, titles, Math.max(0, now - call.recordedAt));
   await post(deps, cluster, {
     ...buildOwnEntry(cluster.name, 'watch-said', now, text),
-    incident: own.id,
-    says: [{ code: 'reminder', advises: `incident ack ${own.id}` }],
+    incident: incident.id,
+    says: [{ code: 'reminder', advises: `incident ack ${incident.id}` }],
   });
 }
 
-/** Returns the incident if it needs a reminder. An open run has somebody's attention, or reminders of its own. */
+/** Returns the cluster's incident if it needs reminders. */
 async function findWaitingIncident(
   { store, clock, chats }: WatchDeps,
   cluster: ClusterConfig,
-): Promise<Incident | null> {
+): Promise<WaitingIncident | null> {
   const incident = await store.findOpenIncident(cluster.name);
-  if (incident?.state !== 'open' || incident.severity === 'minor') return null;
+  if (incident === null || incident.severity === 'minor') return null;
   const setting = await findWatchSetting(store, cluster.name);
   if (isMuted(setting, clock.nowMs()) || getWatchPeriod(cluster, setting, getWatchScope(chats)) === null) return null;
-  const run = await store.findActiveRun(cluster.name);
-  if (run !== null && !isDeferred(run)) return null;
-  return listOpenProblems(await loadIncidentRecord(store, incident)).length === 0 ? null : incident;
+  if (listOpenProblems(await loadIncidentRecord(store, incident)).length === 0) return null;
+  const call = await findUnansweredCall(store, incident);
+  return call === null ? null : { incident, call };
 }
 
-/** Returns the last entry that mentioned people about the incident, and the group's reminders since. */
-async function loadMentionHistory(
+/** Each call starts the intervals afresh. */
+async function listRemindersSince(
   store: Store,
-  { id }: Incident,
+  call: TimelineEntry,
   group: readonly ClusterConfig[],
-): Promise<{ readonly call: TimelineEntry | undefined; readonly sent: readonly TimelineEntry[] }> {
-  const kinds = [...CALL_KINDS, 'watch-said'] as const;
-  const call = (await Promise.all(kinds.map((kind) => store.listTimeline({ incident: id, kind }))))
-    .flat()
-    .filter(({ kind, says = [] }) => kind !== 'watch-said' || says.some((payload) => 'mentions' in payload))
-    .toSorted(bySequence)
-    .at(-1);
-  if (call === undefined) return { call, sent: [] };
+): Promise<readonly TimelineEntry[]> {
   const later = await Promise.all(
     group.map(({ name }) => store.listTimeline({ cluster: name, kind: 'watch-said', after: call.sequence })),
   );
-  const sent = later.flat().filter(({ says }) => says?.[0]?.code === 'reminder');
-  return { call, sent: sent.toSorted(bySequence) };
+  const reminders = later.flat().filter(({ says }) => says?.[0]?.code === 'reminder');
+  return reminders.toSorted(bySequence);
 }
 
 function bySequence(a: TimelineEntry, b: TimelineEntry): number {

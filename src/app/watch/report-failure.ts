@@ -13,7 +13,7 @@ import { formatRecordingFailed, formatRecordingWorks, formatUnrecorded } from '.
 import type { StoreError } from '../../ports/store.ts';
 import { truncateSentences } from '../../text/grammar.ts';
 import { getIncidentMentions } from '../run/mentions.ts';
-import { listNotificationAddresses } from './publish-notification.ts';
+import { listNotificationAddresses } from './post-entries.ts';
 import type { WatchDeps } from './watch-deps.ts';
 import type { ProblemRecord } from '../../domain/problems/record.ts';
 

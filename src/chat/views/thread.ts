@@ -49,7 +49,8 @@ export function alertMessage({ entry, impact, actions }: EventView, pkg: Packagi
     ...(next === null ? evidenceBlocks(entry.evidence) : [nextStepBlock(next)]),
   ];
   const summary = truncateSentences(richTextToString(content), MAX_SUMMARY_LENGTH);
-  return message(summary, isAlert || entry.says?.[0]?.code === 'reminder' ? 'danger' : 'neutral', blocks, actions);
+  const isOutage = entry.says?.some((payload) => payload.code === 'reminder' || payload.code === 'relapse') === true;
+  return message(summary, isAlert || isOutage ? 'danger' : 'neutral', blocks, actions);
 }
 
 /** Builds the short card of a warning, whose whole text `explain` and the timeline have. Null if the entry has none. */

@@ -2,8 +2,9 @@
  * The incident state machine: the allowed changes and the timeline entry that each one produces. Every incident change
  * goes through this module. A refused change leaves the incident unmodified.
  *
- * `mitigated` means that the impact has ended, and `resolved` that the incident is closed. A reopened incident keeps
- * its first acknowledgment. Its earlier mitigation and resolution are only in the timeline.
+ * `acknowledged` means that a person has answered monitoring's last call, `mitigated` that the impact has ended, and
+ * `resolved` that the incident is closed. An incident that is `open` again keeps its lead and its first acknowledgment.
+ * Its earlier mitigation and resolution are only in the timeline.
  */
 import { assertNever } from '../common/assert-never.ts';
 import { err, ok, type Result } from '../common/result.ts';
@@ -35,7 +36,9 @@ export type IncidentChange =
   | { readonly kind: 'summarize'; readonly summary: string }
   | { readonly kind: 'title'; readonly title: string }
   | { readonly kind: 'lead'; readonly who: string }
-  /** Raises the severity for a new problem, whose title is `why`. Users who are notified of incidents are mentioned again. */
+  /** Monitoring has called people again, which an earlier acknowledgment does not answer. */
+  | { readonly kind: 'unacknowledge' }
+  /** Raises the severity for a new problem, whose title is `why`. That calls people again. */
   | { readonly kind: 'worsen'; readonly severity: IncidentSeverity; readonly why: string }
   /** A user raises or lowers the severity. It can also be corrected after the incident was resolved. */
   | { readonly kind: 'severity'; readonly severity: IncidentSeverity; readonly why: string | null };
@@ -49,7 +52,8 @@ export const INCIDENT_TRANSITIONS: Readonly<Record<IncidentChange['kind'], reado
   reopen: ['mitigated', 'resolved'],
   title: ['open', 'acknowledged', 'mitigated', 'resolved'],
   lead: ['open', 'acknowledged', 'mitigated'],
-  worsen: ['open', 'acknowledged'],
+  unacknowledge: ['acknowledged', 'mitigated'],
+  worsen: ['open', 'acknowledged', 'mitigated'],
   severity: ['open', 'acknowledged', 'mitigated', 'resolved'],
 };
 
@@ -67,6 +71,8 @@ export function transitionIncident(
     return err({ from: incident.state, change: change.kind });
   return ok(buildTransition(incident, change, attribution));
 }
+
+const UNANSWERED = { state: 'open', mitigated: null } as const;
 
 function buildTransition(incident: Incident, change: IncidentChange, attribution: Attribution): IncidentTransition {
   const { id } = incident;
@@ -125,12 +131,17 @@ function buildTransition(incident: Incident, change: IncidentChange, attribution
       );
     case 'lead':
       return apply({ lead: change.who }, { code: 'incident-lead', incident: id, who: change.who });
-    case 'worsen':
+    case 'unacknowledge':
+      return apply(UNANSWERED, { code: 'incident-unacknowledged', incident: id });
+    case 'worsen': {
+      const { severity, why } = change;
+      const title = isRenamedBy(incident, severity) ? why : incident.title;
+      return apply({ ...UNANSWERED, severity, title }, { code: 'incident-worsened', incident: id, severity, why });
+    }
     case 'severity': {
       const { severity, why } = change;
       const code = isMoreSevere(incident.severity, severity) ? 'incident-deescalated' : 'incident-worsened';
-      const title = change.kind === 'worsen' && isRenamedBy(incident, severity) ? change.why : incident.title;
-      return apply({ severity, title }, { code, incident: id, severity, why });
+      return apply({ severity }, { code, incident: id, severity, why });
     }
     default:
       return assertNever(change);

@@ -6,7 +6,7 @@
 import type { ClusterName, IncidentId, RunId } from '../common/ids.ts';
 import type { IncidentEvent } from '../message-params/event-payloads.ts';
 import type { Platform } from '../common/person.ts';
-import type { UnrenderedEntry } from '../timeline/timeline.ts';
+import { TIMELINE_KINDS, type UnrenderedEntry } from '../timeline/timeline.ts';
 
 export const INCIDENT_STATES = ['open', 'acknowledged', 'mitigated', 'resolved'] as const;
 export type IncidentState = (typeof INCIDENT_STATES)[number];
@@ -154,7 +154,7 @@ export function buildIncidentEntry(
 ): UnrenderedEntry {
   return {
     happenedAt: attribution.at,
-    kind: payload.code === 'incident-summary' || payload.code === 'incident-title' ? 'note' : payload.code,
+    kind: TIMELINE_KINDS.find((kind) => kind === payload.code) ?? 'note',
     cluster: incident.cluster,
     run: null,
     incident: incident.id,

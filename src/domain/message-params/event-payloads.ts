@@ -373,7 +373,8 @@ export type RolloutObstacle =
 export interface WatchEvent {
   /**
    * `trouble`: an alert. `over`: the alert has cleared. `offer`: an update is available. `relapse`: tells the channel
-   * that an incident was reopened. `reachable`: tells it that clusters which were lost together have returned.
+   * that an incident was reopened or has become worse. `reachable`: tells it that clusters which were lost together
+   * have returned.
    * `reminder`: repeats an alert that nobody has acknowledged.
    */
   readonly code: 'trouble' | 'warning' | 'offer' | 'over' | 'relapse' | 'reachable' | 'reminder';
@@ -428,6 +429,7 @@ export type IncidentEvent = { readonly incident: IncidentId } & (
       /** The new severity, if reopening has raised it. */
       readonly severity?: IncidentEventSeverity;
     }
+  | { readonly code: 'incident-unacknowledged' }
   | { readonly code: 'incident-summary'; readonly why: string }
   | { readonly code: 'incident-title'; readonly title: string }
   | { readonly code: 'incident-lead'; readonly who: string }

@@ -30,6 +30,7 @@ const CHANGE_MESSAGES: Readonly<Record<IncidentChange['kind'], string>> = {
   lead: 'has a new lead',
   worsen: 'now has a higher severity',
   severity: 'has a new severity',
+  unacknowledge: 'is unacknowledged again',
 };
 
 export function formatIncidentChanged({ id, cluster }: IncidentRef, change: IncidentChange['kind']): string {

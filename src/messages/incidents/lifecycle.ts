@@ -13,6 +13,8 @@ export function formatIncidentEvent(event: IncidentEvent): string {
       return `Opened incident ${incident} (severity ${event.severity}): ${event.title}`;
     case 'incident-acknowledged':
       return `Acknowledged incident ${incident}${formatReasonSuffix(event.why)}`;
+    case 'incident-unacknowledged':
+      return `Incident ${incident} has a new alert, and must be acknowledged again.`;
     case 'incident-mitigated':
       return `Incident ${incident} was mitigated${formatReasonSuffix(event.why)}`;
     case 'incident-resolved':

@@ -133,6 +133,7 @@ export function formatTimelineEntry(entry: TimelineEntry, pkg: Packaging): Entry
 const NON_RUN_CODES: Readonly<Record<Exclude<EntryPayload, RunEvent>['code'], true>> = {
   'incident-opened': true,
   'incident-acknowledged': true,
+  'incident-unacknowledged': true,
   'incident-mitigated': true,
   'incident-resolved': true,
   'incident-reopened': true,

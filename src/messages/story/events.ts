@@ -25,11 +25,10 @@ const FOLDED_KINDS: ReadonlySet<TimelineEntry['kind']> = new Set([
   'verified',
 ]);
 
+const FOLDED_CODES: ReadonlySet<string> = new Set(['still-waits', 'relapse', 'reminder', 'incident-unacknowledged']);
+
 function isFolded(entry: TimelineEntry): boolean {
-  return (
-    FOLDED_KINDS.has(entry.kind) ||
-    getEntryPayloads(entry).some(({ code }) => code === 'still-waits' || code === 'relapse' || code === 'reminder')
-  );
+  return FOLDED_KINDS.has(entry.kind) || getEntryPayloads(entry).some(({ code }) => FOLDED_CODES.has(code));
 }
 
 /** An alert is dated like its finding, but by a later probe. They are matched in adjacent time slots of this length. */

@@ -161,6 +161,7 @@ function formatReturn(run: Run | undefined): string | null {
 function formatIncidentEvent(entry: TimelineEntry, event: IncidentEvent, who: string): string {
   if (event.code === 'incident-opened') return `${who} opened a ${event.severity} incident: ${shorten(event.title)}`;
   if (event.code === 'incident-lead') return `${toDisplayName(event.who)} leads the incident`;
+  if (event.code === 'incident-unacknowledged') return 'The incident must be acknowledged again';
   if (event.code === 'incident-title') return `${who} gave the incident a new title${quote(event.title)}`;
   if (event.code === 'incident-summary') return `${who} summarized the incident${quote(event.why)}`;
   const verb = event.code.replace('incident-', '');

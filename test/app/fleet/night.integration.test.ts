@@ -1,7 +1,7 @@
 /** What happens while nobody is watching: repeated alerts, handovers, and repairs outside the maintenance window. */
 import { describe, expect, test } from 'vitest';
 import { injectFault, repairHost } from '../../tools/explorer/hosts.ts';
-import { listCalls, ON_CALL, saying, startTeam } from './team.ts';
+import { listCalls, listTopLevel, ON_CALL, saying, startTeam } from './team.ts';
 
 const toMinutes = (calls, from: number) => calls.map(({ at }) => Math.round((at - from) / 300_000) * 5);
 const listLabels = ({ actions }) => actions.map(({ label }) => label);
@@ -24,6 +24,111 @@ test('an alert is repeated until someone acknowledges it, in chat only', async (
   expect(team.events).toHaveLength(events);
   await team.press('Ben', reminders[1], 'Acknowledge');
   expect(listCalls(await team.watch(250))).toEqual([]);
+});
+
+describe('after an acknowledgment', () => {
+  async function loseHost(spec = {}) {
+    const team = await startTeam({ name: 'prod', ...spec });
+    team.sites.prod.cutPower(['m2']);
+    const [card] = await team.watch();
+    await team.press('Ada', card, 'Acknowledge');
+    await team.watch(30);
+    return { team, card };
+  }
+
+  test('a lost quorum is announced in the channel and repeated, and the lead stays', async () => {
+    const { team, card } = await loseHost();
+    const from = team.messages.length;
+    await crash(team, ['m3']);
+    const [announcement] = listTopLevel(team.messages.slice(from));
+    expect(announcement).toMatchObject(saying(/incident i\w+ is now critical/, { tone: 'danger' }));
+    expect(await team.listIncidents()).toMatchObject([{ state: 'open', lead: expect.stringContaining('Ada') }]);
+    expect(listLabels(card)).toEqual(['Acknowledge', 'Plan recovery']);
+    expect(listCalls(await team.watch(16))).toMatchObject([saying(/critical incident has not been acknowledged/)]);
+
+    await team.press('Ben', announcement, 'Acknowledge');
+    expect(listCalls(await team.watch(80))).toEqual([]);
+    expect(await team.listIncidents()).toMatchObject([{ state: 'acknowledged', lead: expect.stringContaining('Ada') }]);
+  });
+
+  test('a second loss of quorum is repeated too, although the incident is critical already', async () => {
+    const { team } = await loseHost();
+    await crash(team, ['m3']);
+    await team.type('Ada', 'incident ack');
+    repairHost(team.sites.prod, team.sites.prod.member('m3'));
+    await team.watch(30);
+    const from = team.messages.length;
+    await crash(team, ['m3']);
+    await team.watch(16);
+    expect(listTopLevel(team.messages.slice(from))).toMatchObject([
+      saying(/has a new alert/),
+      saying(/not been acknowledged/),
+    ]);
+  });
+
+  test('a severity that a person raises needs no new acknowledgment', async () => {
+    const { team } = await loseHost();
+    await team.type('Ada', 'incident severity critical');
+    await team.watch(1);
+    expect(listCalls(await team.watch(20))).toEqual([]);
+  });
+
+  test('a cluster that does not return from a shared outage is repeated', async () => {
+    const team = await startTeam('staging', 'prod');
+    team.setLink('down');
+    await team.press('Ada', listCalls(await team.watch(5))[0], 'Acknowledge');
+    team.setLink('up', ['staging']);
+    const [call] = listCalls(await team.watch(5));
+    expect(listLabels(call)).toContain('Acknowledge');
+    expect(listCalls(await team.watch(16))).toMatchObject([saying(/^\W*prod: .*not been acknowledged/)]);
+  });
+});
+
+describe('with slow approvers', () => {
+  const approvals = { required: 1, allowRequester: false, console: true, breakGlass: [], expiresMs: 86_400_000 };
+  const listReminders = (messages) => listCalls(messages).filter(({ text }) => text.includes('not been acknowledged'));
+
+  test('an unrelated plan holds no reminder back', async () => {
+    const team = await startTeam({ name: 'prod', approvals });
+    await team.type('Ada', 'unhold prod');
+    await crash(team);
+    expect(listReminders(await team.watch(18))).toHaveLength(1);
+  });
+
+  test('a repair answers the calls before it, and no later one', async () => {
+    const team = await startTeam({ name: 'prod', size: 5, approvals });
+    team.sites.prod.cutPower(['m5']);
+    const card = await crash(team, ['m4']);
+    await team.type('Ada', 'restart prod m4');
+    expect(listReminders(await team.watch(30))).toEqual([]);
+    expect(listLabels(card)).toEqual(['Approve', 'Reject', 'Details']);
+
+    await crash(team, ['m2']);
+    expect(listLabels(card)).toEqual(['Acknowledge', 'Approve', 'Reject', 'Details']);
+    expect(listReminders(await team.watch(18))).toHaveLength(1);
+  });
+});
+
+test('only a command mitigates a live outage, and the card still says what is down', async () => {
+  const team = await startTeam('prod');
+  const card = await crash(team);
+  expect(listLabels(card)).toEqual(['Acknowledge', 'Plan recovery']);
+  expect((await team.type('Ada', 'incident mitigate')).map(({ text }) => text).join()).toMatch(
+    /mitigated\. Still open/,
+  );
+  await team.watch(1);
+  expect(card.summary).toMatch(/down/);
+});
+
+test("a user's incident does not end with an outage that was resolved by hand before it", async () => {
+  const team = await startTeam('prod');
+  await crash(team, ['m3']);
+  await team.type('Ada', 'incident resolve "waits for a spare part"');
+  await team.watch(35);
+  await team.type('Ada', 'incident open prod "the load balancer drops requests"');
+  repairHost(team.sites.prod, team.sites.prod.member('m3'));
+  await team.watch(5);
+  expect(await team.listIncidents()).toMatchObject([{ state: 'resolved' }, { origin: 'person', state: 'open' }]);
 });
 
 test('a reminder names what is wrong now', async () => {

@@ -1,0 +1,114 @@
+/** Records what monitoring says on the timeline, exactly once, and gives it its messages in the cluster's channels. */
+import { canonicalJson } from '../../domain/common/canonical-json.ts';
+import type { ClusterName } from '../../domain/common/ids.ts';
+import { CHATS } from '../../domain/common/person.ts';
+import { findLastCommand } from '../../domain/finding/remediation-step.ts';
+import { formatNextCommand } from '../../domain/finding/remediation.ts';
+import { type Incident, REOPEN_GRACE_MS } from '../../domain/incident/incident.ts';
+import type { WatchEvent } from '../../domain/message-params/event-payloads.ts';
+import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
+import { buildOwnEntry, type NewTimelineEntry, type TimelineEntry } from '../../domain/timeline/timeline.ts';
+import type { Alert } from '../../domain/watch/assessment.ts';
+import type { Address } from '../../ports/chat.ts';
+import type { Store } from '../../ports/store.ts';
+import { listChannelAddresses } from '../routing/card-addresses.ts';
+import type { WatchDeps } from './watch-deps.ts';
+
+/** Number of recent timeline entries to search for a duplicate of a notification. */
+const DEDUPE_WINDOW = 200;
+
+/** Returns the cluster's channels. Without any, it is the console if there is a webhook or no chat platform. */
+export function listNotificationAddresses(
+  { chats, webhook }: Pick<WatchDeps, 'chats' | 'webhook'>,
+  cluster: ClusterConfig,
+): readonly Address[] {
+  const addresses = listChannelAddresses(chats, cluster);
+  if (addresses.length > 0 || (webhook === undefined && CHATS.some((platform) => chats.has(platform))))
+    return addresses;
+  return [{ platform: 'console', channel: 'console', user: null, thread: null }];
+}
+
+/** Gives the cluster's unresolved incident its cards, if the card of a shared outage has stood for it so far. */
+export async function showIncident(deps: WatchDeps, cluster: ClusterConfig): Promise<void> {
+  const incident = await findHiddenIncident(deps.store, cluster.name);
+  if (incident === null) return;
+  const subject = { kind: 'incident', incident: incident.id } as const;
+  for (const address of listNotificationAddresses(deps, cluster))
+    await deps.store.addCard({ id: deps.ids.messageId(), subject, address, parent: null });
+}
+
+export async function findHiddenIncident(store: Store, cluster: ClusterName): Promise<Incident | null> {
+  const incident = await store.findOpenIncident(cluster);
+  if (incident === null) return null;
+  return (await store.listCards({ kind: 'incident', incident: incident.id })).length === 0 ? incident : null;
+}
+
+/** Posts at the top level, even while the cluster has an incident. */
+export async function publishInChannel(
+  deps: WatchDeps,
+  cluster: ClusterConfig,
+  payload: WatchEvent,
+  line: string,
+): Promise<void> {
+  const entry = { ...buildEntry(cluster, null, payload, line), happenedAt: deps.clock.nowMs() };
+  for (const added of await appendOnce(deps, [entry])) await postEntry(deps, cluster, added);
+}
+
+/** The entries go to the thread of the open incident, or else to the channels. */
+export async function publishEntries(
+  deps: WatchDeps,
+  cluster: ClusterConfig,
+  entries: readonly NewTimelineEntry[],
+): Promise<void> {
+  for (const entry of await appendOnce(deps, entries)) {
+    if (entry.incident === null) await postEntry(deps, cluster, entry);
+  }
+}
+
+/** Posts the entry as a top-level message in each of the cluster's channels. */
+export async function postEntry(deps: WatchDeps, cluster: ClusterConfig, { sequence }: TimelineEntry): Promise<void> {
+  const subject = { kind: 'timeline-entry', sequence } as const;
+  for (const address of listNotificationAddresses(deps, cluster)) {
+    await deps.store.addCard({ id: `watch-t${sequence}-${address.platform}`, subject, address, parent: null });
+  }
+}
+
+export function buildPayload(code: WatchEvent['code'], { next }: Alert): WatchEvent {
+  const command = findLastCommand(next);
+  return command === null ? { code } : { code, advises: formatNextCommand(command) };
+}
+
+export function buildEntry(
+  cluster: ClusterConfig,
+  incident: Incident | null,
+  payload: WatchEvent,
+  text: string,
+): NewTimelineEntry {
+  return { ...buildOwnEntry(cluster.name, 'watch-said', 0, text), incident: incident?.id ?? null, says: [payload] };
+}
+
+/**
+ * Appends the entries, except those that an earlier process recorded before it could save its state. Returns both the
+ * existing and the new entries.
+ */
+export async function appendOnce(
+  { store, clock }: WatchDeps,
+  entries: readonly NewTimelineEntry[],
+): Promise<readonly TimelineEntry[]> {
+  const [first] = entries;
+  if (first?.cluster == null) return [];
+  const recent = await store.listTimeline({ cluster: first.cluster, limit: DEDUPE_WINDOW });
+  const findExisting = (entry: NewTimelineEntry): TimelineEntry | undefined =>
+    recent.find(
+      (each) => Math.abs(clock.nowMs() - each.recordedAt) < REOPEN_GRACE_MS && dedupeKey(each) === dedupeKey(entry),
+    );
+  const missing = entries.filter((entry) => findExisting(entry) === undefined);
+  const added = missing.length === 0 ? [] : await store.appendTimeline(missing, clock.nowMs());
+  return [...entries.flatMap((entry) => findExisting(entry) ?? []), ...added];
+}
+
+/** Returns a deduplication key that does not depend on the entry's wording. */
+function dedupeKey({ kind, says, finding, members }: NewTimelineEntry): string {
+  const events = says?.map((one) => [one.code, 'since' in one ? one.since : null]);
+  return canonicalJson({ kind, events, finding, members });
+}
