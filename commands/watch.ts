@@ -38,10 +38,14 @@ export const watch = defineCommand({
       'until',
       'When a mute or acceptance ends, such as 2h or 18:00 (UTC). A mute can be a range: sat 02:00-04:00.',
     ),
-    reason: option({ kind: 'text', placeholder: '"reason"' }, 'Why the warning is acceptable (accept only).', {
-      with: 'act',
-      of: ['accept'],
-    }),
+    reason: option(
+      { kind: 'text', placeholder: '"reason"' },
+      'Why you mute the alerts, turn monitoring off, or accept the warning.',
+      {
+        with: 'act',
+        of: ['mute', 'off', 'accept'],
+      },
+    ),
   },
   help: { group: 'incidents', brief: 'Monitoring on, off or muted' },
   discordCommand: 'lxd',
@@ -49,7 +53,7 @@ export const watch = defineCommand({
   examples: [
     'watch list',
     'watch on prod',
-    'watch mute prod 2h',
+    'watch mute prod 2h --reason "disk swap"',
     'watch unmute prod',
     'watch off prod',
     'watch accept prod disk-low:m2 30d --reason "new disk is ordered"',

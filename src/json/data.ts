@@ -421,11 +421,14 @@ const watch = z.strictObject({
       on: z.boolean(),
       everySeconds: z.number().positive().nullable(),
       setBy: text.nullable().describe('Who overrode the configured setting.'),
+      offReason: text.nullable().describe('Why a user turned monitoring off.'),
       mutedUntil: timestamp.nullable(),
       scheduledMute: z
         .strictObject({ from: timestamp, until: timestamp })
         .nullable()
         .describe('A mute that has not started yet.'),
+      mutedBy: text.nullable().describe('Who set the current or the scheduled mute.'),
+      muteReason: text.nullable(),
       lastProbeAt: timestamp.nullable(),
       lastLookAt: timestamp.nullable().describe('Deprecated alias of lastProbeAt.'),
       inTrouble: z.boolean().describe('An alert was sent and has not cleared.'),

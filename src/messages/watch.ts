@@ -1,4 +1,4 @@
-/** Monitoring alerts, and replies to the `watch` commands that enable, disable and mute monitoring. */
+/** Monitoring's alerts, warnings and reminders. */
 import { findLastCommand } from '../domain/finding/remediation-step.ts';
 import { assertNever } from '../domain/common/assert-never.ts';
 import type { Problem } from '../domain/common/problem.ts';
@@ -17,7 +17,7 @@ import {
   listTruncated,
 } from '../text/grammar.ts';
 import { formatAdvice, formatStepOrder } from './remediation-steps.ts';
-import { formatDuration, formatMinutes, formatScheduledTime } from '../text/time.ts';
+import { formatDuration, formatMinutes } from '../text/time.ts';
 import { type Run, toActiveRun } from '../domain/run/run.ts';
 import { formatRunName } from './actions.ts';
 import type { Packaging } from '../domain/observation/packaging.ts';
@@ -200,18 +200,6 @@ export function formatUnrecorded(cluster: string, notification: WatchNotificatio
     default:
       return assertNever(notification);
   }
-}
-
-export function formatMonitoringState(cluster: string, isOn: boolean): string {
-  return `Monitoring is ${isOn ? 'on' : 'off'} for ${cluster}.`;
-}
-
-export function formatMuted(cluster: string, now: number, until: number): string {
-  return `Alerts for ${cluster} are muted for ${formatDuration(until - now)}, from now until ${formatScheduledTime(until)}. Lockstep keeps probing and records the results.`;
-}
-
-export function formatMuteScheduled(cluster: string, from: number, until: number): string {
-  return `Alerts for ${cluster} will be muted for ${formatDuration(until - from)}, from ${formatScheduledTime(from)} until ${formatScheduledTime(until)}. Until then, they are on.`;
 }
 
 export function formatPauseReminder(cluster: string, run: Run, pausedMs: number): string {

@@ -114,7 +114,7 @@ describe('a read-only cluster', () => {
       { text: expect.stringContaining('prod has ssh.access: read-only') },
     ]);
     const labels = listLabels(await world.type('alice', 'runs'));
-    expect(labels).toEqual(['Acknowledge', 'Mark mitigated', 'Resolve', 'Explain']);
+    expect(labels).toEqual(['Acknowledge', 'Explain']);
     expect(only(await world.type('alice', '4'), 'explanation').cluster).toBe('prod');
   });
 });

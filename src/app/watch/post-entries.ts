@@ -66,11 +66,18 @@ export async function publishEntries(
 }
 
 /** Posts the entry as a top-level message in each of the cluster's channels. */
-export async function postEntry(deps: WatchDeps, cluster: ClusterConfig, { sequence }: TimelineEntry): Promise<void> {
+export function postEntry(deps: WatchDeps, cluster: ClusterConfig, entry: TimelineEntry): Promise<void> {
+  return postEntryAt(deps, listNotificationAddresses(deps, cluster), entry);
+}
+
+export async function postEntryAt(
+  { store }: WatchDeps,
+  addresses: readonly Address[],
+  { sequence }: TimelineEntry,
+): Promise<void> {
   const subject = { kind: 'timeline-entry', sequence } as const;
-  for (const address of listNotificationAddresses(deps, cluster)) {
-    await deps.store.addCard({ id: `watch-t${sequence}-${address.platform}`, subject, address, parent: null });
-  }
+  for (const address of addresses)
+    await store.addCard({ id: `watch-t${sequence}-${address.platform}`, subject, address, parent: null });
 }
 
 export function buildPayload(code: WatchEvent['code'], { next }: Alert): WatchEvent {

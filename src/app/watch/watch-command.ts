@@ -1,25 +1,21 @@
-/** Implements `watch`, which persists users' monitoring settings and shows the current ones. */
+/** Checks and dispatches the actions of `watch`, and shows the monitoring settings. */
 import { watchData, watchMessage, type WatchedCluster } from '../../chat/views/watch.ts';
 import { assertNever } from '../../domain/common/assert-never.ts';
 import { err } from '../../domain/common/result.ts';
 import type { Problem } from '../../domain/common/problem.ts';
 import { unprefixedCommand, type RichText } from '../../domain/common/rich-text.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
-import { formatPerson } from '../../domain/common/person.ts';
 import { parseTimeOrDuration } from '../../domain/time/parse-time.ts';
 import {
   buildMuteEndProblem,
-  formatMuteCanceled,
   formatMuteCoversCluster,
   formatNotMonitored,
   formatOnlyMuteEnds,
-  formatUnmuted,
   formatWatchActionFirst,
   formatWatchNeedsCluster,
 } from '../../messages/answers/watch-input.ts';
 import { formatMemberIsNotCluster, formatUnknownClusterBrief } from '../../messages/answers/parse-errors.ts';
 import { formatRefusedActionTitle } from '../../messages/answers/refusal-titles.ts';
-import { formatMonitoringState, formatMuted, formatMuteScheduled } from '../../messages/watch.ts';
 import { replyWithProblem, refuse } from '../context/error-replies.ts';
 import { findRoleRefusal } from '../context/role-checks.ts';
 import type { CommandContext } from '../context/command-context.ts';
@@ -27,14 +23,13 @@ import { findImpliedCluster, listLocalClusters, selectClusters } from '../contex
 import type { ConfiguredNames } from '../parser/command-definition.ts';
 import { findClustersOf } from '../parser/member-arguments.ts';
 import {
-  findScheduledMute,
-  findWatchSetting,
-  getWatchPeriod,
-  getWatchScope,
-  isMuted,
-  saveWatchSetting,
-  type WatchSetting,
-} from './watch-settings.ts';
+  muteCluster,
+  type SettingReply,
+  turnMonitoringOff,
+  turnMonitoringOn,
+  unmuteCluster,
+} from './change-setting.ts';
+import { findMute, findWatchSetting, getWatchPeriod, getWatchScope } from './watch-settings.ts';
 import { formatClusterChoice } from '../../messages/answers/parse-errors.ts';
 import { applyRestart, listFiringAlerts } from '../../domain/watch/watch-state.ts';
 import { loadRecord } from '../problems/stored-record.ts';
@@ -43,7 +38,7 @@ import { hasExpired, listAccepted } from '../../domain/problems/acceptance.ts';
 import { acceptWarning, unacceptWarning, type AcceptArgs } from './accept-warning.ts';
 import type { Message } from '../../chat/message.ts';
 import { validateAcceptance } from './validate-acceptance.ts';
-import { parseMutePeriod } from './watch-period.ts';
+import { parseMutePeriod, splitMuteReason } from './watch-period.ts';
 import { findWebhookFailure } from './webhook-health.ts';
 
 export const WATCH_ACTIONS = ['on', 'off', 'list', 'mute', 'unmute', 'accept', 'unaccept'] as const;
@@ -107,13 +102,13 @@ export async function handleWatch(ctx: CommandContext, args: WatchArgs): Promise
   if (refusal !== null) return refuse(ctx, formatRefusedActionTitle('change-watch', cluster.name), refusal);
   switch (args.act) {
     case 'on':
-      return updateSetting(ctx, cluster, { on: true }, formatMonitoringState(cluster.name, true));
+      return postSettings(ctx, await turnMonitoringOn(ctx, cluster), [cluster]);
     case 'off':
-      return updateSetting(ctx, cluster, { on: false }, formatMonitoringState(cluster.name, false));
+      return postSettings(ctx, await turnMonitoringOff(ctx, cluster, args.reason), [cluster]);
     case 'mute':
-      return mute(ctx, cluster, args.until);
+      return mute(ctx, cluster, separateReason(ctx, args));
     case 'unmute':
-      return unmute(ctx, cluster);
+      return postSettings(ctx, await unmuteCluster(ctx, cluster), [cluster]);
     case 'accept':
       return confirm(ctx, cluster, await acceptWarning(ctx, cluster, args));
     case 'unaccept':
@@ -127,62 +122,40 @@ async function confirm(ctx: CommandContext, cluster: ClusterConfig, reply: Messa
   if (reply !== null) await ctx.post({ message: reply, data: watchData([await loadWatchStatus(ctx, cluster)]) });
 }
 
-async function unmute(ctx: CommandContext, cluster: ClusterConfig): Promise<void> {
-  const setting = await findWatchSetting(ctx.deps.store, cluster.name);
-  const now = ctx.deps.clock.nowMs();
-  if (findScheduledMute(setting, now) !== null)
-    return updateSetting(ctx, cluster, {}, formatMuteCanceled(cluster.name));
-  const wasMuted = isMuted(setting, now);
-  const summary = formatUnmuted(cluster.name, { wasMuted });
-  await (wasMuted ? updateSetting(ctx, cluster, {}, summary) : postSettings(ctx, summary, [cluster]));
+/** Without a cluster's name in its place, the words after a duration could be a mistyped one. */
+function separateReason({ deps }: CommandContext, args: WatchArgs): WatchArgs {
+  if (args.cluster === null || args.until === null || args.reason !== null) return args;
+  const split = splitMuteReason(
+    args.until,
+    deps.clusters.map(({ name }) => name.toLowerCase()),
+  );
+  return split === null ? args : { ...args, until: split.period, reason: split.reason };
 }
 
-async function mute(ctx: CommandContext, cluster: ClusterConfig, text: string | null): Promise<void> {
-  const now = ctx.deps.clock.nowMs();
-  const period = text === null ? err({ of: 'missing' } as const) : parseMutePeriod(text, now);
+async function mute(ctx: CommandContext, cluster: ClusterConfig, { until, reason }: WatchArgs): Promise<void> {
+  const period = until === null ? err({ of: 'missing' } as const) : parseMutePeriod(until, ctx.deps.clock.nowMs());
   if (!period.ok) {
     const code = period.error.of === 'missing' ? 'missing-argument' : 'bad-argument';
     return replyWithProblem(ctx, { code, ...buildMuteEndProblem(cluster.name, period.error) });
   }
-  const { from, until } = period.value;
-  if (from <= now) return updateSetting(ctx, cluster, { mutedUntil: until }, formatMuted(cluster.name, now, until));
-  await updateSetting(
-    ctx,
-    cluster,
-    { mutedFrom: from, mutedUntil: until },
-    formatMuteScheduled(cluster.name, from, until),
-  );
-}
-
-async function updateSetting(
-  ctx: CommandContext,
-  cluster: ClusterConfig,
-  change: Partial<Pick<WatchSetting, 'on' | 'mutedFrom' | 'mutedUntil'>>,
-  summary: string,
-): Promise<void> {
-  const before = await findWatchSetting(ctx.deps.store, cluster.name);
-  const wasOff = getWatchPeriod(cluster, before, getWatchScope(ctx.deps.chats)) === null;
-  const onSince = wasOff && change.on === true ? ctx.deps.clock.nowMs() : before.onSince;
-  // Turning monitoring on or off also ends a mute.
-  const setting = { on: before.on, onSince, mutedUntil: null, ...change, by: formatPerson(ctx.person) };
-  await saveWatchSetting(ctx.deps.store, cluster.name, setting);
-  await postSettings(ctx, summary, [cluster]);
+  await postSettings(ctx, await muteCluster(ctx, cluster, period.value, reason), [cluster]);
 }
 
 /** `watch prod` may have been meant to turn monitoring on, so the reply says how. */
 async function showSetting(ctx: CommandContext, cluster: ClusterConfig): Promise<void> {
   const { periodMs } = await loadWatchStatus(ctx, cluster);
-  await postSettings(ctx, periodMs === null ? formatNotMonitored(cluster.name) : null, [cluster]);
+  const reply = periodMs === null ? { title: formatNotMonitored(cluster.name), remarks: '' } : null;
+  await postSettings(ctx, reply, [cluster]);
 }
 
 async function postSettings(
   ctx: CommandContext,
-  summary: string | null,
+  reply: SettingReply | null,
   clusters: readonly ClusterConfig[],
 ): Promise<void> {
   const shown = await Promise.all(clusters.map((cluster) => loadWatchStatus(ctx, cluster)));
   const failure = ctx.deps.webhook === undefined ? null : await findWebhookFailure(ctx.deps.store);
-  await ctx.post({ message: watchMessage(summary, shown, failure?.reason), data: watchData(shown) });
+  await ctx.post({ message: watchMessage(reply, shown, failure?.reason), data: watchData(shown) });
 }
 
 async function loadWatchStatus({ deps }: CommandContext, cluster: ClusterConfig): Promise<WatchedCluster> {
@@ -196,8 +169,8 @@ async function loadWatchStatus({ deps }: CommandContext, cluster: ClusterConfig)
     accepted: listAccepted(record.problems).filter((warning) => !hasExpired(warning, clock.nowMs())),
     periodMs: getWatchPeriod(cluster, setting, getWatchScope(deps.chats)),
     by: setting.by,
-    mutedUntil: isMuted(setting, clock.nowMs()) ? setting.mutedUntil : null,
-    scheduledMute: findScheduledMute(setting, clock.nowMs()),
+    off: setting.on === false ? { reason: setting.offReason ?? null } : null,
+    mute: findMute(setting, clock.nowMs()),
     lastProbeAt: members?.at ?? null,
     inTrouble: listFiringAlerts(applyRestart(state, setting.onSince ?? null)).length > 0,
     flaps: state.flaps,

@@ -1,5 +1,6 @@
 /** Parses the period of a mute, and the end of an acceptance. A period with two plausible readings is refused. */
 import { err, ok, type Result } from '../../domain/common/result.ts';
+import { parseDuration } from '../../domain/time/duration.ts';
 import { findTimeRange, parseEndDate, parseTimeOrDuration } from '../../domain/time/parse-time.ts';
 import { splitTimeZone } from '../../domain/time/time-zone.ts';
 import { DAY_MS } from '../../domain/time/units.ts';
@@ -8,7 +9,10 @@ import type { MuteEndError } from '../../messages/answers/watch-input.ts';
 /** The longest allowed mute. For a longer one, turn monitoring off. */
 const MAX_MUTE_MS = 30 * DAY_MS;
 
-interface Period {
+/** A duration has at most this many words, as `for 1 hour 30 minutes` does. */
+const MAX_DURATION_WORDS = 5;
+
+export interface Period {
   readonly from: number;
   readonly until: number;
 }
@@ -37,6 +41,28 @@ export function parseMutePeriod(text: string, now: number): Result<Period, MuteE
   if (current !== null && current.from < from.value)
     return err({ of: 'under-way', currentEnd: current.until, from: from.value, until: until.value });
   return ok({ from: Math.max(from.value, now), until: until.value });
+}
+
+/** Such a word after a duration could change when the mute applies. */
+const TIME_WORD =
+  /^(?:\d|(?:today|tonight|tomorrow|now|later|ago|noon|midnight|morning|evening|night|weekends?|every|each|daily|nightly|weekly|from|until|till|til|starting|after|before|next|more|longer|half|hours?|minutes?|days?|weeks?|(?:mon|tues?|wed(?:nes)?|thu(?:rs)?|fri|sat(?:ur)?|sun)(?:days?)?)\b)/i;
+
+/**
+ * Splits `2h disk swap` into a duration and a reason. Returns null for any other text, and if a word of the reason
+ * could belong to the period or is one of `names`.
+ */
+export function splitMuteReason(
+  text: string,
+  names: readonly string[],
+): { readonly period: string; readonly reason: string } | null {
+  if (parseDuration(text).ok) return null;
+  const words = text.trim().split(/\s+/);
+  const count =
+    words.findLastIndex((_, at) => at < MAX_DURATION_WORDS && parseDuration(words.slice(0, at + 1).join(' ')).ok) + 1;
+  const rest = words.slice(count);
+  const isAmbiguous = rest.some((word) => TIME_WORD.test(word) || names.includes(word.toLowerCase()));
+  if (count === 0 || rest.length === 0 || isAmbiguous) return null;
+  return { period: words.slice(0, count).join(' '), reason: rest.join(' ') };
 }
 
 /** Returns null if the text has a start but no end. */

@@ -7,8 +7,9 @@ import type { ClusterName } from '../../domain/common/ids.ts';
 import { parseJson } from '../../domain/common/json.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import type { Platform } from '../../domain/common/person.ts';
+import type { Mute } from '../../domain/watch/mute.ts';
 import { META_KEYS } from '../../ports/meta-keys.ts';
-import type { Store } from '../../ports/store.ts';
+import type { MetaEntry, Store } from '../../ports/store.ts';
 import { isStandaloneConsole } from '../routing/card-addresses.ts';
 import type { WatchDeps } from './watch-deps.ts';
 
@@ -24,8 +25,12 @@ const SETTING = z.object({
   mutedFrom: z.number().optional().catch(undefined),
   /** End of the mute, in ms since the epoch. */
   mutedUntil: z.number().nullable().catch(null),
-  /** Description of the user who last changed the setting. */
+  /** Description of the user who turned monitoring off or, while it is on, who last changed the setting. */
   by: z.string().nullable().catch(null),
+  /** Absent for a mute of Lockstep 0.6.0 or earlier, whose author is `by`. */
+  mutedBy: z.string().optional().catch(undefined),
+  muteReason: z.string().optional().catch(undefined),
+  offReason: z.string().optional().catch(undefined),
 });
 
 export type WatchSetting = Readonly<z.infer<typeof SETTING>>;
@@ -54,11 +59,15 @@ export function isMuted({ mutedFrom = 0, mutedUntil }: WatchSetting, now: number
   return mutedUntil !== null && mutedFrom <= now && now < mutedUntil;
 }
 
-export function findScheduledMute(
-  { mutedFrom = 0, mutedUntil }: WatchSetting,
-  now: number,
-): { readonly from: number; readonly until: number } | null {
-  return mutedUntil !== null && now < mutedFrom ? { from: mutedFrom, until: mutedUntil } : null;
+/** Returns the mute that is in effect, or that starts later. */
+export function findMute(setting: WatchSetting, now: number): Mute | null {
+  const { mutedFrom = 0, mutedUntil, mutedBy, by, muteReason } = setting;
+  if (mutedUntil === null || mutedUntil <= now) return null;
+  return { from: mutedFrom > now ? mutedFrom : null, until: mutedUntil, by: mutedBy ?? by, reason: muteReason ?? null };
+}
+
+export function withoutMute({ on, onSince, by, offReason }: WatchSetting): WatchSetting {
+  return { on, onSince, by, offReason, mutedUntil: null };
 }
 
 export async function findWatchSetting(store: Pick<Store, 'getMeta'>, cluster: ClusterName): Promise<WatchSetting> {
@@ -69,12 +78,17 @@ export async function findWatchSetting(store: Pick<Store, 'getMeta'>, cluster: C
   return restoredAt > (setting.onSince ?? 0) ? { ...setting, onSince: restoredAt } : setting;
 }
 
+export function toMetaEntry(cluster: ClusterName, setting: WatchSetting): MetaEntry {
+  return { key: META_KEYS.watchSetting(cluster), value: JSON.stringify(setting) };
+}
+
 export async function saveWatchSetting(
   store: Pick<Store, 'setMeta'>,
   cluster: ClusterName,
   setting: WatchSetting,
 ): Promise<void> {
-  await store.setMeta(META_KEYS.watchSetting(cluster), JSON.stringify(setting));
+  const { key, value } = toMetaEntry(cluster, setting);
+  await store.setMeta(key, value);
 }
 
 /** Makes monitoring report the cluster's current problems again. */
@@ -90,7 +104,7 @@ export async function dropExpiredMute(
   { store, clock }: Pick<WatchDeps, 'store' | 'clock'>,
   cluster: ClusterName,
 ): Promise<void> {
-  const { on, onSince, by, mutedUntil } = await findWatchSetting(store, cluster);
-  if (mutedUntil !== null && mutedUntil <= clock.nowMs())
-    await saveWatchSetting(store, cluster, { on, onSince, by, mutedUntil: null });
+  const setting = await findWatchSetting(store, cluster);
+  if (setting.mutedUntil !== null && setting.mutedUntil <= clock.nowMs())
+    await saveWatchSetting(store, cluster, withoutMute(setting));
 }

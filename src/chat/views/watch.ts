@@ -8,6 +8,8 @@ import { isoTime, shortTime } from '../../messages/cards/values.ts';
 import { WATCH_CARD } from '../../messages/cards/status.ts';
 import { ACCEPTANCE_TEXT } from '../../messages/acceptance.ts';
 import type { AcceptedWarning } from '../../domain/problems/acceptance.ts';
+import type { Mute } from '../../domain/watch/mute.ts';
+import { WATCH_SETTING_TEXT } from '../../messages/watch-settings.ts';
 import { WEBHOOK_TEXT } from '../../messages/webhook.ts';
 
 export interface WatchedCluster {
@@ -16,10 +18,9 @@ export interface WatchedCluster {
   readonly periodMs: number | null;
   /** The user who turned monitoring on or off. Null if the configuration applies. */
   readonly by: string | null;
-  /** When the mute ends, in ms since the epoch. Null if alerts are not muted. */
-  readonly mutedUntil: number | null;
-  /** A mute that has not started yet, in ms since the epoch. */
-  readonly scheduledMute?: { readonly from: number; readonly until: number } | null;
+  /** Set if a user has turned monitoring off. */
+  readonly off: { readonly reason: string | null } | null;
+  readonly mute: Mute | null;
   /** When the cluster was last probed, by monitoring or by a command, in ms since the epoch. */
   readonly lastProbeAt: number | null;
   readonly inTrouble: boolean;
@@ -36,11 +37,8 @@ export function watchData(clusters: readonly WatchedCluster[]): WatchData {
       on: watched.periodMs !== null,
       everySeconds: watched.periodMs === null ? null : watched.periodMs / 1000,
       setBy: watched.by,
-      mutedUntil: watched.mutedUntil === null ? null : isoTime(watched.mutedUntil),
-      scheduledMute:
-        watched.scheduledMute == null
-          ? null
-          : { from: isoTime(watched.scheduledMute.from), until: isoTime(watched.scheduledMute.until) },
+      offReason: watched.off?.reason ?? null,
+      ...muteFields(watched.mute),
       lastProbeAt: watched.lastProbeAt === null ? null : isoTime(watched.lastProbeAt),
       lastLookAt: watched.lastProbeAt === null ? null : isoTime(watched.lastProbeAt),
       inTrouble: watched.inTrouble,
@@ -57,21 +55,32 @@ export function watchData(clusters: readonly WatchedCluster[]): WatchData {
   };
 }
 
-/**
- * Builds the monitoring table. The first argument confirms a change and becomes the title; it is null for a plain
- * listing.
- */
+function muteFields(
+  mute: Mute | null,
+): Pick<WatchData['clusters'][number], 'mutedUntil' | 'scheduledMute' | 'mutedBy' | 'muteReason'> {
+  if (mute === null) return { mutedUntil: null, scheduledMute: null, mutedBy: null, muteReason: null };
+  const until = isoTime(mute.until);
+  return {
+    mutedUntil: mute.from === null ? until : null,
+    scheduledMute: mute.from === null ? null : { from: isoTime(mute.from), until },
+    mutedBy: mute.by,
+    muteReason: mute.reason,
+  };
+}
+
+/** Builds the monitoring table. `confirmation` describes a change, and is null for a plain listing. */
 export function watchMessage(
-  confirmation: string | null,
+  confirmation: { readonly title: string; readonly remarks: string } | null,
   clusters: readonly WatchedCluster[],
   webhookFailure?: string,
 ): Message {
   const on = clusters.filter(({ periodMs }) => periodMs !== null).length;
-  const title = confirmation ?? WATCH_CARD.title(on, clusters.length);
+  const title = confirmation?.title ?? WATCH_CARD.title(on, clusters.length);
   const flaps = clusters.reduce((sum, watched) => sum + watched.flaps, 0);
   const isAlerting = clusters.some(({ inTrouble }) => inTrouble);
   return message(title, isAlerting ? 'warning' : 'neutral', [
     heading(title),
+    ...(confirmation === null || confirmation.remarks === '' ? [] : [text(confirmation.remarks)]),
     table(
       WATCH_CARD.columns(),
       clusters.map((watched) => [
@@ -84,6 +93,7 @@ export function watchMessage(
       ]),
       [0, 1, 4],
     ),
+    ...clusters.flatMap(listSilences).flatMap((line) => (line === title ? [] : text(line))),
     ...clusters.flatMap(({ cluster, accepted }) =>
       accepted.map((one) => text(`${cluster}: ${ACCEPTANCE_TEXT.describe(one)}`)),
     ),
@@ -102,13 +112,14 @@ function chooseNextCommand(clusters: readonly WatchedCluster[]): string {
   return isAnyOn ? `status ${first} --since 7d` : `watch on ${first}`;
 }
 
-function formatSchedule({ periodMs, mutedUntil, scheduledMute }: WatchedCluster): string {
+function listSilences({ cluster, by, off, mute }: WatchedCluster): readonly string[] {
+  return [
+    ...(off === null ? [] : [WATCH_SETTING_TEXT.turnedOff(cluster, by, off.reason)]),
+    ...(mute === null ? [] : [WATCH_SETTING_TEXT.muted(cluster, mute)]),
+  ];
+}
+
+function formatSchedule({ periodMs, mute }: WatchedCluster): string {
   if (periodMs === null) return WATCH_CARD.off();
-  if (scheduledMute != null)
-    return WATCH_CARD.mutedLater(
-      formatDuration(periodMs),
-      shortTime(scheduledMute.from),
-      shortTime(scheduledMute.until),
-    );
-  return WATCH_CARD.every(formatDuration(periodMs), mutedUntil === null ? null : shortTime(mutedUntil));
+  return WATCH_CARD.every(formatDuration(periodMs), { isMuted: mute?.from === null });
 }

@@ -414,7 +414,12 @@ interface ProblemClosedEvent {
   readonly reason: 'member-removed' | 'deleted' | 'stopped' | 'obsolete' | 'unconfigured';
 }
 
-export type EntryPayload = RunEvent | IncidentEvent | WatchEvent | ImpactEvent | ProblemClosedEvent;
+/** A user has muted or unmuted the cluster, or turned its monitoring on or off. */
+interface WatchChangedEvent {
+  readonly code: 'watch-changed';
+}
+
+export type EntryPayload = RunEvent | IncidentEvent | WatchEvent | WatchChangedEvent | ImpactEvent | ProblemClosedEvent;
 
 /** A copy of `IncidentSeverity`, which avoids an import cycle. */
 type IncidentEventSeverity = 'critical' | 'major' | 'minor';

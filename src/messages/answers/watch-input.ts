@@ -1,14 +1,10 @@
-/** Replies to `watch CLUSTER` and `watch unmute`, and to `watch` commands whose words do not fit together. */
+/** Replies to `watch CLUSTER`, and to `watch` commands whose words do not fit together. */
 import { assertNever } from '../../domain/common/assert-never.ts';
 import type { Problem } from '../../domain/common/problem.ts';
 import { richText, type RichText, unprefixedCommand } from '../../domain/common/rich-text.ts';
 import type { TimeError } from '../../domain/time/duration.ts';
 import { formatScheduledTime, formatTimeError } from '../../text/time.ts';
 import { quoteInput } from './parse-errors.ts';
-
-export function formatUnmuted(cluster: string, { wasMuted }: { readonly wasMuted: boolean }): string {
-  return `Alerts for ${cluster} are ${wasMuted ? 'no longer' : 'not'} muted.`;
-}
 
 export function formatWatchActionFirst(): string {
   return 'Nothing was run. "watch" takes the action before the cluster.';
@@ -24,10 +20,6 @@ export function formatNotMonitored(cluster: string): string {
 
 export function formatMuteCoversCluster(member: string, cluster: string): string {
   return `Nothing was muted. A mute always covers a whole cluster, so muting ${member} would silence all members of ${cluster}.`;
-}
-
-export function formatMuteCanceled(cluster: string): string {
-  return `The scheduled mute for ${cluster} is canceled.`;
 }
 
 export function formatWatchNeedsCluster(action: string): string {
@@ -57,7 +49,7 @@ function formatMuteHint(cluster: string, error: MuteEndError): RichText {
   const isUnreadPeriod = error.of === 'unread' && (error.error.of === 'range' || looksLikePeriod(error));
   return isUnreadPeriod || error.of === 'recurring' || error.of === 'backward'
     ? richText`For a period, ${mute('from sunday 02:00 to 04:00')}`
-    : richText`${mute('2h')}, or 18:00 (UTC), or 2026-11-23T18:00Z`;
+    : richText`${mute('2h')}, or 18:00 (UTC), or 2026-11-23T18:00Z. A reason goes after --reason`;
 }
 
 function looksLikePeriod({ typed, error }: Extract<MuteEndError, { readonly of: 'unread' }>): boolean {

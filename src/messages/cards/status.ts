@@ -126,9 +126,7 @@ export const WATCH_CARD = {
   title: (monitored: number, total: number) => `Monitoring is on for ${monitored} of ${plural(total, 'cluster')}`,
   columns: () => ['cluster', 'monitoring', 'set by', 'last checked', 'alert', 'transient problems'],
   off: () => 'off',
-  every: (period: string, mutedUntil: string | null) =>
-    `every ${period}${mutedUntil === null ? '' : `, muted until ${mutedUntil}`}`,
-  mutedLater: (period: string, from: string, until: string) => `every ${period}, muted from ${from} to ${until}`,
+  every: (period: string, { isMuted }: { readonly isMuted: boolean }) => `every ${period}${isMuted ? ', muted' : ''}`,
   setByConfiguration: () => 'config file',
   neverChecked: () => 'never',
   alert: (incident: string | null, isAlerting: boolean) =>

@@ -64,6 +64,7 @@ function formatPayload(
 ): string | null {
   if ('incident' in payload) return formatIncidentEvent(entry, payload, subjects.who);
   if (payload.code === 'trouble') return formatDetected(shorten(entry.text));
+  if (payload.code === 'watch-changed') return entry.text;
   if (payload.code === 'impact' || payload.code === 'over') return entry.text.replace(/\.$/, '');
   return isRunEvent(payload) ? formatRunLine(payload, subjects, details) : null;
 }

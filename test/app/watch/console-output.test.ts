@@ -61,14 +61,14 @@ describe('watch list', () => {
     expect(first).toContain('Monitoring is on for 0 of 2 clusters');
     expect(first).toContain('prod off config file never none 0');
     expect(first).toContain('Next: /lxd watch on prod');
-    expect(await runCommand('watch on prod')).toContain('● Monitoring is on for prod');
+    expect(await runCommand('watch on prod')).toContain('● alice turned monitoring on for prod');
     await probe(HEALTHY);
     const second = await runCommand('watch list');
     expect(second).toContain('Monitoring is on for 1 of 2 clusters');
     expect(second).toMatch(/prod every 1 min alice 2026-11-23 04:40:15Z none 0/);
     expect(second).toContain('edge off config file never none 0');
     expect(await runCommand('watch list edge')).toContain('Monitoring is off for edge');
-    expect(await runCommand('watch off prod')).toContain('● Monitoring is off for prod');
+    expect(await runCommand('watch off prod')).toContain('● alice turned monitoring off for prod');
   });
 
   test('counts flaps without announcing them', async () => {
@@ -92,11 +92,14 @@ describe('watch list', () => {
 
   test('includes every field in JSON for each cluster that the user may view', async () => {
     setUp([PROD, EDGE], false);
-    await world.type('alice', 'watch on prod', 'watch mute prod 2h');
+    await world.type('alice', 'watch on prod', 'watch mute prod 2h --reason upgrade');
     const defaults = {
       everySeconds: null,
       mutedUntil: null,
       scheduledMute: null,
+      mutedBy: null,
+      muteReason: null,
+      offReason: null,
       lastProbeAt: null,
       lastLookAt: null,
       inTrouble: false,
@@ -112,6 +115,8 @@ describe('watch list', () => {
         everySeconds: 60,
         setBy: 'console:alice (OS user root)',
         mutedUntil: '2026-11-23T06:40:00.000Z',
+        mutedBy: 'console:alice (OS user root)',
+        muteReason: 'upgrade',
       },
       { ...defaults, cluster: 'edge', on: false, setBy: null },
     ]);
@@ -146,12 +151,12 @@ describe('watch mute', () => {
     setUp();
     await runCommand('watch on prod');
     expect(await runCommand('watch mute prod 2h')).toMatch(
-      /prod are muted for 2 h, from now until Mon 2026-11-23 06:40Z.*keeps probing/,
+      /alice muted prod until Mon 2026-11-23 06:40Z.*keeps probing/,
     );
-    expect(await runCommand('watch list')).toMatch(/every 1 min, muted .*until .*06:40:00Z/);
+    expect(await runCommand('watch list')).toMatch(/every 1 min, muted .*alice muted prod until .*06:40Z/);
     for (const observation of [HEALTHY, downgradedAll(), downgradedAll(), downgradedAll()]) await probe(observation);
     expect(await world.store.listIncidents({})).toEqual([]);
-    expect(await runCommand('watch on prod')).not.toContain('muted');
+    expect(await runCommand('watch on prod')).toMatch(/This ends the mute until .* every 1 min alice/);
     await probe(downgradedAll());
     expect(await readNotifications()).toContain('prod: LXD is down on all 3 members');
   });
