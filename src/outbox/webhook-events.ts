@@ -37,7 +37,8 @@ function findEventName(entry: TimelineEntry): WebhookEventName | null {
   const [payload] = entry.says ?? [];
   // The end of a shared outage changes no cluster's incident.
   if (payload?.code === 'reachable') return null;
-  if (payload?.code === 'watch-changed') return 'notice';
+  if (payload?.code === 'start-blocked') return 'warning';
+  if (payload?.code === 'watch-changed' || payload?.code === 'start-possible') return 'notice';
   if (entry.says?.some((one) => 'mentions' in one) === true)
     return entry.run === null ? 'incident.updated' : 'run.paused';
   if (payload?.code === 'warning' || payload?.code === 'offer') return payload.isInformational ? 'notice' : 'warning';

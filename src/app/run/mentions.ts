@@ -12,6 +12,11 @@ export function getIncidentMentions(cluster: ClusterConfig | undefined): readonl
   return limitMentions(cluster?.notify ?? []);
 }
 
+/** A requester at a console cannot be mentioned, so those in `notify` stand in. */
+export function getRequesterMentions(cluster: ClusterConfig | undefined, run: Run | undefined): readonly string[] {
+  return run !== undefined && isChatPrincipal(run.requestedBy) ? [run.requestedBy] : getIncidentMentions(cluster);
+}
+
 /** Leaves out the requester, even if they may approve. */
 export function getApproverMentions(
   cluster: ClusterConfig | undefined,

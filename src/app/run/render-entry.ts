@@ -21,7 +21,7 @@ import { findOngoingOutage } from '../problems/stored-outages.ts';
 import { loadIncidentRecord } from '../problems/stored-incident-record.ts';
 import { loadReportSubject, loadRuns, MAX_FILE_ENTRIES, renderExportFile } from '../incident/timeline-export.ts';
 import { loadPackaging } from '../status/run-history.ts';
-import { getApproverMentions, getIncidentMentions, loadIncidentMentions } from './mentions.ts';
+import { getApproverMentions, getIncidentMentions, getRequesterMentions, loadIncidentMentions } from './mentions.ts';
 
 export type RenderDeps = Pick<AppDeps, 'store' | 'clock' | 'clusters' | 'tokenKey' | 'codeVersion'>;
 
@@ -131,12 +131,13 @@ async function loadMentions(deps: RenderDeps, entry: TimelineEntry, run: Run | u
     return loadIncidentMentions(deps, (await findOngoingOutage(deps.store, entry.cluster))?.lead ?? entry.cluster);
   if (entry.kind === 'incident-worsened' || entry.kind === 'incident-reopened')
     return loadIncidentMentions(deps, entry.cluster);
-  if (entry.says?.some((payload) => 'mentions' in payload) === true) return loadIncidentMentions(deps, entry.cluster);
+  if (entry.says?.some((event) => 'mentions' in event) === true) return loadIncidentMentions(deps, entry.cluster);
+  const [payload] = entry.says ?? [];
+  if (payload?.code === 'start-blocked') return payload.notifies ? getRequesterMentions(cluster, run) : [];
   // Nobody is watching when a scheduled run fails to start. A reboot that ends with its upgrade is no further news.
   const isSequel = entry.says?.some(({ code }) => code === 'upgrade-not-done') === true;
   // A rollout that is held back has left the cluster as it was, so it needs nobody on call.
-  if (entry.says?.some(({ code }) => code === 'rollout-held') === true && isChatPrincipal(run?.requestedBy ?? ''))
-    return [run?.requestedBy ?? ''];
+  if (entry.says?.some(({ code }) => code === 'rollout-held') === true) return getRequesterMentions(cluster, run);
   if (entry.kind === 'run-stale' && run?.plan.startsAt !== undefined && !isSequel)
     return limitMentions([...getIncidentMentions(cluster), run.requestedBy].filter(isChatPrincipal));
   if (entry.kind === 'expired' && run !== undefined) return [run.requestedBy].filter(isChatPrincipal);

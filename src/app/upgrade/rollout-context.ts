@@ -1,50 +1,80 @@
 /** What an upgrade's card says about the same release on the other clusters. */
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
+import type { UpgradeFacts } from '../../domain/plan/effects.ts';
 import { isDowngrade, type Plan } from '../../domain/plan/plan.ts';
 import { DAY_MS } from '../../domain/time/units.ts';
-import { formatIncidentAfterRelease, formatRolloutWarning } from '../../messages/rollout.ts';
-import { findRolloutObstacle, toRelease } from '../../planner/rollout.ts';
+import { loadClusterHistory, loadRolloutEvidence } from '../../engine/admission/rollout.ts';
+import {
+  formatIncidentAfterRelease,
+  formatKnownIncidents,
+  formatRolloutWarning,
+  formatScheduledRolloutWarning,
+} from '../../messages/rollout.ts';
+import {
+  findRolloutObstacle,
+  findStartedUpgrade,
+  isExpected,
+  listIncidentsSinceRelease,
+  type Rollout,
+  type RolloutEvidence,
+} from '../../planner/rollout.ts';
 import type { UpgradeCardContext } from '../../procedures/procedure.ts';
 import { findCluster } from '../context/cluster-lookup.ts';
 import type { CommandContext } from '../context/command-context.ts';
 import { visibleClusters } from '../context/role-checks.ts';
 import { probeCluster, REPORT_POLICY } from '../status/probe-cluster.ts';
 
-/** An incident counts as following an upgrade if it opens within this time. */
+/** On a cluster that this one does not follow, an incident is named if it opens within this time after the upgrade. */
 const SUSPECT_MS = DAY_MS;
-const RECENT = 20;
+
+interface RolloutContext {
+  /** The plan with the incidents of which its card warns, so that the approval covers them. */
+  readonly plan: Plan;
+  readonly card: Pick<UpgradeCardContext, 'after' | 'warnings'>;
+}
 
 export async function loadRolloutContext(
   ctx: CommandContext,
   cluster: ClusterConfig,
   plan: Plan,
-): Promise<Pick<UpgradeCardContext, 'after' | 'warnings'>> {
+): Promise<RolloutContext> {
   const { upgrade, startsAt } = plan;
-  if (upgrade === undefined || isDowngrade(plan)) return {};
-  const others = visibleClusters(ctx.person, ctx.deps.clusters).filter(({ name }) => name !== cluster.name);
-  const warnings = (await Promise.all(others.map((other) => listIncidentWarnings(ctx, other, upgrade.version)))).flat();
+  if (upgrade === undefined || isDowngrade(plan)) return { plan, card: {} };
   const first = findCluster(ctx.deps, cluster.upgradeAfter ?? '');
-  if (first === undefined) return { warnings };
-  if (startsAt !== undefined) return { after: first.name, warnings };
-  const { diagnosis } = await probeCluster(ctx, first, REPORT_POLICY);
-  const obstacle = findRolloutObstacle(upgrade, diagnosis, await ctx.deps.store.findOpenIncident(first.name));
-  return { warnings: [...(obstacle === null ? [] : [formatRolloutWarning(first.name, obstacle)]), ...warnings] };
+  const others = visibleClusters(ctx.person, ctx.deps.clusters).filter(
+    ({ name }) => name !== cluster.name && name !== first?.name,
+  );
+  const elsewhere = (await Promise.all(others.map((other) => listIncidentWarnings(ctx, other, upgrade)))).flat();
+  if (first === undefined) return { plan, card: { warnings: elsewhere } };
+
+  const evidence = await loadRolloutEvidence(ctx.deps, await probeCluster(ctx, first, REPORT_POLICY));
+  const resolved = listIncidentsSinceRelease(upgrade, evidence).filter(({ state }) => state === 'resolved');
+  const knownIncidents = resolved.map(({ id, reopens }) => ({ id, reopens }));
+  const warnings = [
+    ...listObstacleWarnings(first.name, { ...plan, upgrade, knownIncidents }, evidence),
+    ...(resolved.length === 0 ? [] : [formatKnownIncidents(first.name, resolved)]),
+    ...elsewhere,
+  ];
+  if (startsAt === undefined) return { plan, card: { warnings } };
+  return { plan: resolved.length === 0 ? plan : { ...plan, knownIncidents }, card: { after: first.name, warnings } };
+}
+
+function listObstacleWarnings(first: string, rollout: Rollout, evidence: RolloutEvidence): readonly string[] {
+  const obstacle = findRolloutObstacle(rollout, evidence);
+  if (obstacle === null) return [];
+  if (rollout.startsAt === undefined) return [formatRolloutWarning(first, obstacle)];
+  return isExpected(obstacle, rollout, evidence) ? [] : [formatScheduledRolloutWarning(first, obstacle)];
 }
 
 async function listIncidentWarnings(
-  { deps: { store } }: CommandContext,
-  { name: cluster }: ClusterConfig,
-  version: string,
+  { deps }: CommandContext,
+  { name }: ClusterConfig,
+  upgrade: UpgradeFacts,
 ): Promise<readonly string[]> {
-  const runs = await store.listRuns({ cluster, limit: RECENT });
-  const startedAt = runs.find(
-    (run) =>
-      run.startedAt !== null &&
-      !isDowngrade(run.plan) &&
-      toRelease(run.plan.upgrade?.version ?? '') === toRelease(version),
-  )?.startedAt;
+  const history = await loadClusterHistory(deps.store, name);
+  const startedAt = findStartedUpgrade(upgrade, history)?.startedAt;
   if (startedAt == null) return [];
-  const incident = (await store.listIncidents({ cluster, limit: RECENT })).findLast(
+  const incident = history.incidents.findLast(
     ({ opened, severity }) => severity !== 'minor' && opened.at >= startedAt && opened.at - startedAt <= SUSPECT_MS,
   );
   return incident === undefined ? [] : [formatIncidentAfterRelease(incident, incident.opened.at - startedAt)];

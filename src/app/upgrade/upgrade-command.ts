@@ -353,11 +353,11 @@ async function stageAndPlan(
   await card.end({ message: stagedMessage(buildView(staged)), data: null });
   await submitForApproval(ctx, cluster, {
     run,
-    planned: { ...planned, plan },
-    compiled: compilePlan(plan),
+    planned: { ...planned, plan: rollout.plan },
+    compiled: compilePlan(rollout.plan),
     reason,
     incident: null,
-    upgrade: { sessions, lastGapMs: predictDowntime(plan, earlier), ...rollout },
+    upgrade: { sessions, lastGapMs: predictDowntime(plan, earlier), ...rollout.card },
     refusalTitle: formatRefusalTitle(cluster, direction),
   });
 }

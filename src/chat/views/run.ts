@@ -10,7 +10,14 @@ import { formatApproveCommand } from '../../messages/cards/plan.ts';
 import { canRetry, findApprovalRequest } from '../../domain/run/admission.ts';
 import { listHostProgress } from '../../domain/run/host-progress.ts';
 import { findInstanceOutcome, readAchievedProcedure } from '../../domain/run/instance-outcome.ts';
-import { isScheduled, isEnded, isReplanRefused, type Run, type RunState } from '../../domain/run/run.ts';
+import {
+  findStartBlock,
+  isScheduled,
+  isEnded,
+  isReplanRefused,
+  type Run,
+  type RunState,
+} from '../../domain/run/run.ts';
 import { isDaemonBack, listStageRecords, getWorstStepState } from '../../domain/run/steps.ts';
 import {
   formatRunHeadline,
@@ -343,6 +350,7 @@ function commandsToContinue(run: Run): readonly string[] {
  * follow-up.
  */
 export function getRunTone(run: Run): Tone {
+  if (findStartBlock(run) !== undefined) return 'warning';
   const tone = getStateTone(run.state);
   if (tone === 'good' && findInstanceOutcome(run)?.differing[0] !== undefined) return 'warning';
   if (tone === 'good' && run.explanation?.some((event) => event.code === 'not-in-step') === true) return 'warning';

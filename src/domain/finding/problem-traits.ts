@@ -23,6 +23,8 @@ interface ProblemTraits {
   readonly followsAbsence: boolean;
   /** The least that a run must do to a member to cause it there. Null if no run causes it. */
   readonly causedBy: RunEffect | null;
+  /** If it appears after an upgrade, the release may be its cause, or it may hide what the release has broken. */
+  readonly mayFollowRelease: boolean;
   /** What a run must do to end it. Null if no run does. */
   readonly repairedBy: Repair | null;
 }
@@ -35,9 +37,11 @@ const FAULT: ProblemTraits = {
   service: null,
   followsAbsence: false,
   causedBy: 'daemon',
+  mayFollowRelease: true,
   repairedBy: null,
 };
-const RISK: ProblemTraits = { ...FAULT, isFault: false };
+const RISK: ProblemTraits = { ...FAULT, isFault: false, mayFollowRelease: false };
+const SUSPECT_RISK: ProblemTraits = { ...RISK, mayFollowRelease: true };
 const DAEMON_FAULT: ProblemTraits = { ...FAULT, repairedBy: 'restart' };
 const VERSION_FAULT: ProblemTraits = { ...FAULT, repairedBy: 'version-change' };
 
@@ -111,7 +115,7 @@ const PROBLEM_TRAITS: Readonly<Record<FindingKind, ProblemTraits>> = {
   'channel-mismatch': RISK,
   'store-closed': RISK,
   'program-outdated': { ...RISK, isClusterWide: true },
-  'check-incomplete': { ...RISK, followsAbsence: true },
+  'check-incomplete': { ...SUSPECT_RISK, followsAbsence: true },
   'address-missing': FAULT,
   'units-missing': FAULT,
   'daemon-stopping': { ...DAEMON_FAULT, blocksRequests: true },
@@ -124,26 +128,26 @@ const PROBLEM_TRAITS: Readonly<Record<FindingKind, ProblemTraits>> = {
   'member-unresponsive': { ...DAEMON_FAULT, blocksRequests: true, followsAbsence: true },
   'pool-unavailable': { ...FAULT, hasNamedSubjects: true },
   'network-unavailable': { ...FAULT, hasNamedSubjects: true },
-  'lxd-warning': { ...RISK, hasNamedSubjects: true },
+  'lxd-warning': { ...SUSPECT_RISK, hasNamedSubjects: true },
   'dead-member-running': FAULT,
   'recovery-unfinished': DAEMON_FAULT,
   'declared-dead': { ...RISK, repairedBy: 'removal' },
   'stale-entry': RISK,
   'healing-stopped-networks': { ...RISK, repairedBy: 'restore' },
   'instance-duplicated': { ...FAULT, hasNamedSubjects: true },
-  'instance-stray': { ...RISK, causedBy: null, hasNamedSubjects: true },
-  'instance-unverified': { ...RISK, hasNamedSubjects: true },
-  'instance-left-stopped': { ...RISK, repairedBy: 'restore', hasNamedSubjects: true },
-  'database-slow': { ...RISK, followsAbsence: true },
-  'daemon-crashed': RISK,
+  'instance-stray': { ...SUSPECT_RISK, causedBy: null, hasNamedSubjects: true },
+  'instance-unverified': { ...SUSPECT_RISK, hasNamedSubjects: true },
+  'instance-left-stopped': { ...SUSPECT_RISK, repairedBy: 'restore', hasNamedSubjects: true },
+  'database-slow': { ...SUSPECT_RISK, followsAbsence: true },
+  'daemon-crashed': SUSPECT_RISK,
   'error-recurring': RISK,
   'ceph-unhealthy': { ...RISK, service: 'ceph', hasNamedSubjects: true },
   'ovn-degraded': { ...RISK, service: 'ovn', hasNamedSubjects: true },
   'microcloud-skew': RISK,
   'instance-down': { ...FAULT, causedBy: 'instances', hasNamedSubjects: true },
   'evacuation-unfinished': { ...FAULT, repairedBy: 'restore', causedBy: 'instances' },
-  'operation-stuck': { ...RISK, repairedBy: 'restart', causedBy: null },
-  'source-unreadable': RISK,
+  'operation-stuck': { ...SUSPECT_RISK, repairedBy: 'restart', causedBy: null },
+  'source-unreadable': SUSPECT_RISK,
 };
 
 /** An outage, or a kind that a newer Lockstep has stored, is a plain fault. */

@@ -66,6 +66,13 @@ interface LifecycleEvents {
   };
   /** The run's scheduled start at `at` (epoch ms) is near. */
   'starts-soon': { readonly run: RunId; readonly at: number };
+  /**
+   * The run would not start at `at` (epoch ms), for the reason that follows. `isLasting`: no waiting removes that reason.
+   * `notifies`: the message mentions the requester.
+   */
+  'start-blocked': { readonly at: number; readonly isLasting: boolean; readonly notifies: boolean };
+  /** The reason of `start-blocked` has gone. */
+  'start-possible': { readonly at: number };
   'abort-asked': { readonly run: RunId };
   /** The run was ended while no worker was executing it. `was` is its previous state. */
   'ended-at-rest': { readonly run: RunId; readonly was: string };
@@ -367,6 +374,9 @@ export type RemediationCode = keyof RemediationEvents;
 export type RolloutObstacle =
   | { readonly of: 'outage' | 'unread' | 'unconfigured' }
   | { readonly of: 'incident'; readonly incident: IncidentId }
+  | { readonly of: 'incident-since'; readonly incident: IncidentId; readonly severity: IncidentEventSeverity }
+  | { readonly of: 'upgrade-failed' | 'run-open' | 'run-paused'; readonly run: RunId }
+  | { readonly of: 'problem'; readonly title: string }
   | { readonly of: 'other-release'; readonly runs: readonly string[] };
 
 /** The payload of a monitoring entry. The finding and its members are separate fields of the timeline entry. */

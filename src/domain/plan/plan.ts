@@ -5,7 +5,7 @@
  */
 import { isOlderRelease } from '../observation/release.ts';
 import { type Strategy, isBreakGlass } from '../enums/strategy-names.ts';
-import type { ClusterName, MemberName, RunId } from '../common/ids.ts';
+import type { ClusterName, IncidentId, MemberName, RunId } from '../common/ids.ts';
 import type { Baseline } from './baseline.ts';
 import type { PlanEffects, ExcludedMember, MemberAutostart, UpgradeFacts, RollbackTarget } from './effects.ts';
 import type { StoredFacts } from './plan-facts.ts';
@@ -58,6 +58,8 @@ export interface Plan extends PlanEffects, HasPackaging {
   readonly startsAt?: number;
   /** The scheduled upgrade that must have succeeded before this reboot starts. */
   readonly follows?: RunId;
+  /** The resolved incidents of the cluster that this scheduled upgrade follows, of which its card warns. */
+  readonly knownIncidents?: readonly { readonly id: IncidentId; readonly reopens: number }[];
   /** The plan was the advised repair of an outage when it was requested. */
   readonly isRepair?: true;
   readonly instancesPolicy: 'keep' | 'stop';

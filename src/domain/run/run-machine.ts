@@ -7,6 +7,7 @@
  * - `accepted` is the final state of a run with a manual override. Only results that Lockstep observed count as
  * success, so `paused` never leads directly to `succeeded`.
  * - A run that has changed nothing and fails the pre-start admission check ends as `stale`.
+ * - A scheduled run goes from `approved` to `approved` to record whether it would start.
  * - A refused resume goes from `paused` to `paused` and records the reason.
  * - The cleanup after the abort of a paused run goes from `aborted` to `aborted` and records what it could not remove.
  * - `rolled-back` is set when another run finishes undoing this one.
@@ -17,7 +18,7 @@ import { RUN_STATES, type RunState, type StepState } from './run.ts';
 export const RUN_TRANSITIONS: Readonly<Record<RunState, readonly RunState[]>> = {
   drafted: ['awaiting-approval'],
   'awaiting-approval': ['approved', 'rejected', 'expired', 'aborted', 'stale'],
-  approved: ['running', 'stale', 'expired', 'aborted'],
+  approved: ['approved', 'running', 'stale', 'expired', 'aborted'],
   running: ['running', 'paused', 'succeeded', 'accepted', 'failed', 'aborted', 'stale'],
   paused: ['running', 'paused', 'accepted', 'aborted', 'stale'],
   succeeded: ['rolled-back'],

@@ -118,6 +118,11 @@ export function isDeferred(run: RunStateFields): boolean {
   return isScheduled(run) || (isPending(run) && run.plan?.startsAt !== undefined);
 }
 
+/** Returns the forecast that the scheduled run would not start, if that is the last one. */
+export function findStartBlock({ explanation }: Pick<Run, 'explanation'>): RunEvent<'start-blocked'> | undefined {
+  return explanation?.find((event) => event.code === 'start-blocked');
+}
+
 /** Whether the run went stale because of a change after which the same request is refused. */
 export function isReplanRefused({ state, explanation }: Pick<Run, 'state' | 'explanation'>): boolean {
   return state === 'stale' && explanation?.at(-1)?.code === 'look';

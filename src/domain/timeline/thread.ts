@@ -72,7 +72,7 @@ function getMonitoringAudience({ run }: TimelineEntry, payload: EntryPayload | u
 }
 
 function getNoteAudience({ run, author }: TimelineEntry, payload: EntryPayload | undefined): Audience {
-  if (payload?.code === 'starts-soon') return 'all';
+  if (['starts-soon', 'start-blocked', 'start-possible'].includes(payload?.code ?? '')) return 'all';
   if (payload?.code === 'incident-summary' || payload?.code === 'incident-title') return 'chat';
   if (payload?.code === 'impact') return payload.isWorse ? 'chat' : 'none';
   // A note with an author quotes a message that is in the chat already.

@@ -87,7 +87,7 @@ async function checkFirstStart(context: RunContext, run: Run): Promise<Admission
   const forbidden = await checkMemberAccess(context, run);
   if (forbidden !== null) return forbidden;
   const held = await checkRollout(context, run);
-  if (held !== null) return deny('new-plan', held);
+  if (held !== null) return deny('new-plan', held.event);
   return checkNewLease(
     context,
     run,

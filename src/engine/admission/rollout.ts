@@ -1,20 +1,65 @@
-/** Holds a scheduled upgrade back unless the cluster that it follows runs the release and has no outage. */
+/** Collects the evidence on which a rollout is decided, and holds a scheduled upgrade back without it. */
+import type { ClusterName } from '../../domain/common/ids.ts';
 import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
+import { getPackaging } from '../../domain/observation/packaging.ts';
 import { isDowngrade } from '../../domain/plan/plan.ts';
 import type { Run } from '../../domain/run/run.ts';
-import { findRolloutObstacle } from '../../planner/rollout.ts';
-import { reprobeCluster } from '../reprobe.ts';
+import { formatFindingTitle } from '../../messages/findings/index.ts';
+import { type ClusterHistory, findRolloutObstacle, isExpected, type RolloutEvidence } from '../../planner/rollout.ts';
+import { applyAcceptances } from '../../planner/triage.ts';
+import type { Store } from '../../ports/store.ts';
+import type { RunnerDeps } from '../deps.ts';
+import { reprobeCluster, type RunSnapshot } from '../reprobe.ts';
 import type { RunContext } from '../run-context.ts';
 
-/** It probes that cluster, because monitoring may be off or muted there. */
-export async function checkRollout(context: RunContext, { plan }: Run): Promise<RunEvent<'rollout-held'> | null> {
+/** An upgrade that is older than this many runs is dated by the change of revision instead. */
+const MAX_RUNS = 50;
+
+export async function loadClusterHistory(store: Store, cluster: ClusterName): Promise<ClusterHistory> {
+  const [change] = await store.listTimeline({ cluster, kind: 'revision-changed', limit: 1 });
+  return {
+    runs: await store.listRuns({ cluster, limit: MAX_RUNS }),
+    incidents: await store.listIncidents({ cluster }),
+    revisionChangedAt: change === undefined ? null : (change.since ?? change.happenedAt),
+  };
+}
+
+export async function loadRolloutEvidence(
+  { store, releases }: Pick<RunnerDeps, 'store' | 'releases'>,
+  { observation, diagnosis }: RunSnapshot,
+): Promise<RolloutEvidence> {
+  return {
+    ...(await loadClusterHistory(store, observation.cluster)),
+    diagnosis: applyAcceptances(observation, diagnosis, releases),
+    problems: observation.known?.problems ?? [],
+    formatTitle: (finding) => formatFindingTitle(finding, getPackaging(diagnosis)),
+  };
+}
+
+/** Returns the cluster whose upgrade this run must follow, if there is one. */
+export function findFirstCluster({ deps, cluster }: RunContext, { plan }: Run): ClusterName | undefined {
+  if (plan.upgrade === undefined || plan.startsAt === undefined || isDowngrade(plan)) return undefined;
+  return (deps.findCluster(plan.cluster) ?? cluster).upgradeAfter;
+}
+
+export interface RolloutHold {
+  readonly event: RunEvent<'rollout-held'>;
+  /** See `isExpected`. */
+  readonly isExpected: boolean;
+}
+
+/** It probes the first cluster, because monitoring may be off or muted there. */
+export async function checkRollout(context: RunContext, run: Run): Promise<RolloutHold | null> {
   const { deps } = context;
-  const after = (deps.findCluster(plan.cluster) ?? context.cluster).upgradeAfter;
-  if (after === undefined || plan.upgrade === undefined || plan.startsAt === undefined || isDowngrade(plan))
-    return null;
+  const after = findFirstCluster(context, run);
+  const { upgrade } = run.plan;
+  if (after === undefined || upgrade === undefined) return null;
   const cluster = deps.findCluster(after);
-  if (cluster === undefined) return { code: 'rollout-held', after, obstacle: { of: 'unconfigured' } };
-  const { diagnosis } = await reprobeCluster({ ...context, cluster });
-  const obstacle = findRolloutObstacle(plan.upgrade, diagnosis, await deps.store.findOpenIncident(after));
-  return obstacle === null ? null : { code: 'rollout-held', after, obstacle };
+  if (cluster === undefined)
+    return { event: { code: 'rollout-held', after, obstacle: { of: 'unconfigured' } }, isExpected: false };
+  const evidence = await loadRolloutEvidence(deps, await reprobeCluster({ ...context, cluster }));
+  const rollout = { ...run.plan, upgrade };
+  const obstacle = findRolloutObstacle(rollout, evidence);
+  if (obstacle === null) return null;
+  return { event: { code: 'rollout-held', after, obstacle }, isExpected: isExpected(obstacle, rollout, evidence) };
 }

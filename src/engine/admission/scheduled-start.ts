@@ -1,17 +1,21 @@
 /**
- * Waits for the scheduled start of an approved run, and rechecks the run and posts a reminder one hour before. All
- * state is in the database, so the wait continues after a restart.
+ * Waits for the scheduled start of an approved run. Meanwhile it forecasts whether the run would start, and rechecks
+ * the run and posts a reminder one hour before. All state is in the database, so the wait continues after a restart.
  */
-import { isDeferred, type Run } from '../../domain/run/run.ts';
+import { findStartBlock, isDeferred, type Run } from '../../domain/run/run.ts';
 import { getEntryPayloads } from '../../domain/run/legacy-timeline-text.ts';
+import { withoutMembers } from '../../procedures/shared/stale-entries.ts';
 import type { RunContext } from '../run-context.ts';
 import { endAsStale } from '../completion/finish-run.ts';
 import { checkStart, checkPrecedingUpgrade } from './permission.ts';
+import { createForecaster } from './start-forecast.ts';
 
 const REMINDER_LEAD_MS = 60 * 60_000;
 /** Polling interval. It bounds how long a host suspend or a clock change goes unnoticed. */
 const POLL_INTERVAL_MS = 60_000;
 const UPGRADE_POLL_MS = 5_000;
+/** A forecast can take two slow probes, which must not delay the start. */
+const LAST_FORECAST_MS = 5 * 60_000;
 
 export function isStartInFuture({ plan }: Run, now: number): boolean {
   return plan.startsAt !== undefined && now < plan.startsAt;
@@ -38,7 +42,11 @@ export async function reviewScheduled(context: RunContext, run: Run): Promise<Ru
  */
 export async function awaitStart(context: RunContext): Promise<boolean> {
   const { deps, draining, id } = context;
+  const forecast = createForecaster();
   while (!draining.aborted) {
+    await forecastIfWaiting(context, forecast).catch((cause: unknown) =>
+      deps.log.warn('cannot forecast the start of a scheduled run', { run: id, why: String(cause) }),
+    );
     const remainingMs = await pollTimeUntilStart(context).catch((cause: unknown) => {
       deps.log.warn('cannot read scheduled run', { run: id, why: String(cause) });
       return POLL_INTERVAL_MS;
@@ -47,6 +55,17 @@ export async function awaitStart(context: RunContext): Promise<boolean> {
     await deps.timers.sleep(Math.min(remainingMs, POLL_INTERVAL_MS), draining);
   }
   return false;
+}
+
+/** A reboot that waits for its upgrade fits the cluster only after it, and the upgrade has a forecast of its own. */
+async function forecastIfWaiting(context: RunContext, forecast: ReturnType<typeof createForecaster>): Promise<void> {
+  const run = await context.journal.read();
+  const remainingMs = (run.plan.startsAt ?? 0) - context.deps.clock.nowMs();
+  if (run.state !== 'approved' || remainingMs < LAST_FORECAST_MS) return;
+  if ((await isWaitingForUpgrade(context, run)) || (await checkPrecedingUpgrade(context, run)) !== null) return;
+  // The configuration may have been reloaded during the wait.
+  const cluster = withoutMembers(context.deps.findCluster(run.cluster) ?? context.cluster, run.plan.staleEntries ?? []);
+  await forecast({ ...context, cluster }, run);
 }
 
 /** Returns the time until the start in ms, or null if the run is no longer waiting. */
@@ -71,5 +90,7 @@ async function remindIfNeeded(context: RunContext, run: Run): Promise<void> {
   const entries = await deps.store.listTimeline({ run: id, kind: 'note' });
   if (entries.some((entry) => getEntryPayloads(entry).some(({ code }) => code === 'starts-soon'))) return;
   if ((await reviewScheduled(context, run)).state !== 'approved') return;
+  // People have been told that it will not start.
+  if (findStartBlock(run) !== undefined) return;
   await journal.note([journal.entry('note', { code: 'starts-soon', run: id, at })]);
 }

@@ -87,7 +87,7 @@ export const PLAN_CARD = {
   fullScripts: () => 'Long scripts are not shown in full here. To read them, run ',
   startTime: (at: string, follows: string | undefined, after: string | undefined) => {
     if (follows !== undefined) return `${at}, once upgrade ${follows} has succeeded`;
-    return after === undefined ? at : `${at}, if ${after} then runs this release and has no outage`;
+    return after === undefined ? at : `${at}, if this release has worked on ${after} until then`;
   },
   windowClosed: (opensAt: string, hasApprovers: boolean) =>
     hasApprovers

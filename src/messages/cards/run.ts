@@ -6,7 +6,7 @@ import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
 import { type Plan, readProcedure } from '../../domain/plan/plan.ts';
 import { measuredDowntime } from '../../domain/run/downtime.ts';
 import { findInstanceOutcome } from '../../domain/run/instance-outcome.ts';
-import { isEnded, type Run, type StepRecord, type StepState } from '../../domain/run/run.ts';
+import { findStartBlock, isEnded, type Run, type StepRecord, type StepState } from '../../domain/run/run.ts';
 import {
   getCurrentStageIndex,
   isDaemonBack,
@@ -30,7 +30,7 @@ export function formatRunHeadline(run: Run): string {
     case 'awaiting-approval':
       return formatApprovalHeadline(run.plan, run.approvals.length > 0);
     case 'approved':
-      return `${noun} approved, ${formatStart(run)}`;
+      return `${noun} approved, ${findStartBlock(run) === undefined ? formatStart(run) : 'but held back'}`;
     case 'running':
       if (isDaemonBack(run)) return `${getPackaging(run.plan).product} is back, verification continues`;
       return `${formatActivity(run.plan)}, ${formatProgress(run, 'with-title')}`;

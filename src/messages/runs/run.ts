@@ -253,6 +253,8 @@ const EVENT_MESSAGES: EventFormatters<SentenceCode> = {
     return `Request to ${what} was refused: ${reasons.join(', ')}.`;
   },
   'starts-soon': ({ run, at }) => `Run ${run} starts within the hour, at ${clockTime(at, at)}.`,
+  'start-blocked': ({ at }) => `As things stand, the run will not start at ${formatScheduledTime(at)}.`,
+  'start-possible': ({ at }) => `The obstacle is gone, so the run can start at ${formatScheduledTime(at)} after all.`,
   'abort-asked': ({ run }) => `Requested an abort of run ${run}.`,
   'ended-at-rest': ({ run, was }) => `Run ${run} was aborted (previous state: ${was}).`,
   rejected: ({ run, why }) => `Rejected run ${run}${formatReasonSuffix(why)}.`,

@@ -22,7 +22,7 @@ import {
   splitSentences,
   truncateTitle,
 } from '../../text/grammar.ts';
-import { formatDuration } from '../../text/time.ts';
+import { formatDuration, formatScheduledTime } from '../../text/time.ts';
 import { runNoun } from '../cards/values.ts';
 import { formatRunEventsForCard, isRunEvent } from '../runs/run.ts';
 
@@ -89,6 +89,9 @@ const RUN_LINES: { readonly [C in RunEvent['code']]?: LineFormatter<C> } = {
   refused: (event, { who, what }) =>
     `${who} tried to ${event.act === 'vouch' ? 'mark a step as done in' : event.act} ${what}, but ${formatDenial(event)}`,
   starts: (_, { what }) => `${capitalize(what)} started`,
+  'start-blocked': ({ at }, { what, run }, details) =>
+    joinLine(`As things stand, ${what} will not start at ${formatScheduledTime(at)}`, formatDetails(details, run)),
+  'start-possible': ({ at }, { what }) => `${capitalize(what)} can start at ${formatScheduledTime(at)} after all`,
   'taken-up': (_, { what }) => `Lockstep restarted and continues ${what}`,
   resumed: ({ by, verdict, steps }, { what }) =>
     `${toDisplayName(by)} ${verdict === 'retry' ? `resumed ${what}${steps.length === 0 ? '' : ' with a retry'}` : `marked a step of ${what} as done`}`,
@@ -145,10 +148,13 @@ const RUN_STATES: Readonly<Record<RunEvent<'stands'>['as'], string>> = {
   'rolled-back': 'was rolled back',
 };
 
+function formatDetails(details: readonly RunEvent[], run: Run | undefined): string {
+  return richTextToString(formatRunEventsForCard(details, getPackaging(run?.plan ?? {})));
+}
+
 /** Returns the first reason for a run's state. Its card has the rest. */
 function formatCause(details: readonly RunEvent[], run: Run | undefined): string | null {
-  const text = richTextToString(formatRunEventsForCard(details, getPackaging(run?.plan ?? {})));
-  const [first] = splitSentences(text);
+  const [first] = splitSentences(formatDetails(details, run));
   return first === undefined ? null : truncateTitle(first, MAX_QUOTE_LENGTH);
 }
 

@@ -1,10 +1,13 @@
 /** A release that is scheduled for staging and then for prod. */
 import { expect, test } from 'vitest';
 import { REBOOT_REQUIRED_FILE } from '../../../src/simulator/model/reboot.ts';
-import { injectFault } from '../../tools/explorer/hosts.ts';
+import { setInstanceState } from '../../simulator/model-services.ts';
+import { injectFault, repairHost } from '../../tools/explorer/hosts.ts';
 import { listCalls, saying, startTeam } from './team.ts';
 
 const APPROVALS = { required: 1, allowRequester: false, console: true, breakGlass: [], expiresMs: 900_000 };
+
+const TO_REQUESTER = { mentions: ['slack:U1'] };
 
 async function start(prod = {}) {
   const team = await startTeam('staging', { name: 'prod', ...prod });
@@ -51,11 +54,14 @@ test('an outage on staging stops the rollout, and its card names the upgrade', a
   await schedule(team);
   await team.watch(10);
   crash(team.sites.staging);
-  const [card] = listCalls(await team.watch(3));
+  const [card, forecast] = listCalls(await team.watch(4));
   expect(card).toMatchObject(saying(/began \d+ min after the upgrade/));
+  expect(forecast).toMatchObject(saying(/will not start.*critical incident.*status staging/s, TO_REQUESTER));
+  expect(team.events.at(-1)).toMatchObject(saying(/will not start/, { event: 'warning', cluster: 'prod' }));
+  expect(await listResults(team)).toContain('prod upgrade approved');
   await team.press('Ben', card, 'Acknowledge');
   expect(listCalls(await team.watch(10))).toMatchObject([
-    saying(/upgraded only after staging.*unresolved incident.*status staging/s, { mentions: ['slack:U1'] }),
+    saying(/upgraded only after staging.*critical incident.*status staging/s, TO_REQUESTER),
   ]);
   expect(await listResults(team)).toEqual(['staging upgrade succeeded', 'prod upgrade stale', 'prod reboot stale']);
   expect(team.sites.prod.member('m1').revision).toBe(team.sites.prod.builds.lower.revision);
@@ -72,6 +78,92 @@ test.for([
   inject(team);
   expect(listCalls(await team.watch(5)).at(-1).text).toContain(`staging ${String(reason)}`);
   expect(await listResults(team)).toEqual(['prod upgrade stale']);
+});
+
+async function upgradeStaging(team): Promise<void> {
+  await team.type('Ada', 'upgrade staging');
+  await team.type('Ben', 'approve staging');
+  await team.watch(2);
+}
+
+async function loseQuorumBriefly(team): Promise<void> {
+  const { staging } = team.sites;
+  crash(staging);
+  await team.watch(3);
+  for (const name of ['m2', 'm3']) repairHost(staging, staging.member(name));
+  await team.watch(4);
+}
+
+/** Returns the text of the approval card. */
+async function scheduleProd(team, at: string): Promise<string> {
+  await team.type('Ada', `upgrade prod --at "${at}"`);
+  await team.watch(1);
+  const card = team.messages.findLast(({ text }) => text.includes('needs approval')).text;
+  await team.type('Ben', 'approve prod &');
+  return card;
+}
+
+test.for([
+  ['succeeded', false],
+  ['stale', true],
+])('prod has %s after an incident of which its card warned, if its return is %s', async ([result, returns]) => {
+  const team = await start({ upgradeAfter: 'staging' });
+  await upgradeStaging(team);
+  await loseQuorumBriefly(team);
+  expect(await scheduleProd(team, 'in 12m')).toMatch(/staging has had the incident i\w+ \(critical\)\. If you approve/);
+  if (returns) await loseQuorumBriefly(team);
+  await team.watch(15);
+  expect(await team.listIncidents('staging')).toMatchObject([{ state: 'resolved', reopens: Number(returns) }]);
+  expect((await listResults(team)).at(-1)).toBe(`prod upgrade ${String(result)}`);
+});
+
+test('the card says what the start will decide', async () => {
+  const team = await start({ upgradeAfter: 'staging' });
+  await upgradeStaging(team);
+  setInstanceState(team.sites.staging, 'web1', 'killed');
+  await team.watch(3);
+  const reason = /staging has a new problem since its upgrade: .*web1/;
+  expect(await scheduleProd(team, 'in 4m')).toMatch(reason);
+  expect(listCalls(await team.watch(5))).toMatchObject([saying(reason, TO_REQUESTER)]);
+});
+
+test('an obstacle that may pass is reported once it has lasted, and so is its end, across a restart', async () => {
+  const team = await start({ upgradeAfter: 'staging' });
+  await upgradeStaging(team);
+  await scheduleProd(team, 'in 110m');
+  const card = team.messages.findLast(({ text }) => text.includes('upgrade approved'));
+  const listForecasts = (messages) => messages.filter(({ thread }) => thread === card.id);
+  setInstanceState(team.sites.staging, 'web1', 'killed');
+  expect(listForecasts(await team.watch(20))).toEqual([]);
+  expect(listForecasts(await team.watch(15))).toMatchObject([saying(/will not start.*web1/s, TO_REQUESTER)]);
+  expect(card).toMatchObject(saying(/held back.*web1/s, { tone: 'warning' }));
+
+  team.restart();
+  expect(listForecasts(await team.watch(35))).toEqual([]);
+  await team.type('Ada', 'watch accept staging instance-down --reason retired');
+  expect(listForecasts(await team.watch(16))[0]).toMatchObject(saying(/can start .* after all/, { mentions: [] }));
+  await team.watch(30);
+  expect((await listResults(team)).at(-1)).toBe('prod upgrade succeeded');
+});
+
+test('a scheduled run says in advance that its own cluster has changed', async () => {
+  const team = await start();
+  await team.type('Ada', 'restart prod --at "in 3h"');
+  await team.type('Ben', 'approve &');
+  await team.type('Ada', 'watch off prod');
+  team.sites.prod.cutPower(['m3']);
+  expect(listCalls(await team.watch(50))).toMatchObject([saying(/will not start.*m3.*status prod/s, TO_REQUESTER)]);
+  expect(await listResults(team)).toEqual(['prod restart approved']);
+});
+
+test("prod's requester hears that staging's upgrade was aborted before it began", async () => {
+  const team = await start({ upgradeAfter: 'staging' });
+  await team.type('Ada', 'upgrade staging --at "in 1h"');
+  await team.type('Ben', 'approve staging &');
+  expect(await scheduleProd(team, 'in 3h')).not.toMatch(/will not start/);
+  expect(listCalls(await team.watch(35))).toEqual([]);
+  await team.type('Ada', 'abort staging');
+  expect(listCalls(await team.watch(18))).toMatchObject([saying(/will not start.*does not run this release/s)]);
 });
 
 test('without the setting, the plan warns of an incident that followed the release elsewhere', async () => {

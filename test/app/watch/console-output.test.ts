@@ -189,7 +189,7 @@ describe('an incident opened by monitoring', () => {
     expect(output).toContain(
       `● prod: LXD is down on all 3 members (unassigned) ${TITLE}. Now: Plan the recovery. Incident ${id} · severity critical · opened 04:40 UTC`,
     );
-    expect(output).toContain('[4] Plan recovery');
+    expect(output).toContain('[2] Plan recovery');
     expect(output).toContain(`${TITLE}. LXD exits at every start`);
     expect(output).toMatch(/Next: Lower the recorded API extension count: .*recover prod/);
     const [alert] = await world.store.listTimeline({ kind: 'watch-said' });
