@@ -8,6 +8,7 @@ import { createWebhook } from '../adapters/webhook/http.ts';
 import type { DoctorCheck } from '../app/context/deps.ts';
 import type { ChatAdapter } from '../app/inbound/chat-api.ts';
 import type { Config } from '../config/load.ts';
+import type { Platform } from '../domain/common/person.ts';
 import type { ClusterConfig } from '../domain/observation/cluster-config.ts';
 import type { RestOptions } from '../adapters/discord/api.ts';
 import { installProxy } from '../adapters/chat-common/proxy.ts';
@@ -23,7 +24,8 @@ export interface Endpoints {
 }
 
 /** The credentials and proxy for connecting to the platforms. */
-export type ChatAccess = Pick<Config, 'slack' | 'discord'> & Partial<Pick<Config, 'proxy' | 'webhookUrl'>>;
+export type ChatAccess = Pick<Config, 'slack' | 'discord'> &
+  Partial<Pick<Config, 'proxy' | 'webhookUrl' | 'heartbeatUrl'>>;
 
 export interface ChatsOptions {
   readonly access: ChatAccess;
@@ -73,6 +75,11 @@ async function loadDiscord(
     ...system,
     ...(rest === undefined ? {} : { rest }),
   });
+}
+
+export async function listReachableChats(chats: readonly ChatAdapter[]): Promise<readonly Platform[]> {
+  const answers = await Promise.all(chats.map(async (chat) => chat.isUp() && ((await chat.answersCalls?.()) ?? true)));
+  return chats.filter((_, index) => answers[index]).map(({ platform }) => platform);
 }
 
 /** Checks all platforms concurrently. A platform that times out is reported as a failed check. */

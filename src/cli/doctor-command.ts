@@ -7,6 +7,7 @@ import { renderMessage, type Layout } from '../adapters/console/render.ts';
 import { EMPTY_STORE } from '../adapters/sqlite/empty-store.ts';
 import type { AppDeps } from '../app/context/deps.ts';
 import { runDoctorChecks } from '../app/status/doctor-checks.ts';
+import { checkHeartbeat } from '../app/watch/heartbeat-status.ts';
 import { mono, text } from '../chat/build.ts';
 import type { Block, Message } from '../chat/message.ts';
 import { doctorData, doctorDetailMessage, hasFailure, type DoctorCheck } from '../chat/views/doctor.ts';
@@ -74,12 +75,16 @@ export async function runDoctor({ config, data, cluster, json = false, access }:
 }
 
 async function collectChecks(setup: Setup, clusters: readonly ClusterConfig[]): Promise<readonly DoctorCheck[]> {
-  // The store only identifies this installation's own locks. If it cannot be read, the database check says why.
+  // The store identifies this installation's own locks, and has the last heartbeat. If it cannot be read, the database check says why.
   const store = await openStoreIfPresent(setup.dataDir);
   const query = await createQueryDeps(setup.config, (store.ok ? store.value : null) ?? EMPTY_STORE);
   const localChecks = async (): Promise<readonly DoctorCheck[]> => [
     ...(await runLocalChecksWithoutLock(setup)),
     ...(await checkChats({ ...setup.config, clusters }, query.deps)),
+    ...(await checkHeartbeat(query.deps.store, {
+      isConfigured: setup.config.heartbeatUrl !== null,
+      now: query.deps.clock.nowMs(),
+    })),
   ];
   try {
     return await runDoctorChecks({ ...query.deps, localChecks }, clusters);

@@ -5,6 +5,7 @@
  */
 import { listMemberNames } from '../adapters/console/complete.ts';
 import { computeProbeKey } from '../adapters/console/protocol.ts';
+import { createHeartbeatReceiver } from '../adapters/webhook/heartbeat.ts';
 import { createWebhook } from '../adapters/webhook/http.ts';
 import { ensureConsoleCard } from '../app/routing/card-link.ts';
 import { requireRunId } from '../domain/common/ids.ts';
@@ -16,11 +17,14 @@ import { createIds } from '../adapters/system/ids.ts';
 import { getOsUser } from '../adapters/system/process-identity.ts';
 import { createTimers } from '../adapters/system/timers.ts';
 import { createChatApi } from '../app/inbound/create-chat-api.ts';
-import type { DoctorCheck } from '../app/context/deps.ts';
+import type { AppDeps, DoctorCheck } from '../app/context/deps.ts';
 import type { ChatAdapter, ChatStartResult, ChatApi } from '../app/inbound/chat-api.ts';
 import { cleanUpStagedFiles } from '../app/staged-snaps/cleanup.ts';
 import { processPendingApprovals } from '../app/run/pending-approvals.ts';
-import { startWatch } from '../app/watch/start-watch.ts';
+import { checkHeartbeat } from '../app/watch/heartbeat-status.ts';
+import { sendHeartbeats } from '../app/watch/heartbeat.ts';
+import { startWatch, type Watch } from '../app/watch/start-watch.ts';
+import { recordWebhookResult } from '../app/watch/webhook-health.ts';
 import { disconnectedMessage } from '../chat/views/disconnected.ts';
 import { DAY_MS } from '../domain/time/units.ts';
 import { platformName } from '../messages/cards/answers.ts';
@@ -33,7 +37,15 @@ import type { Run } from '../domain/run/run.ts';
 import { createLockstep, type Lockstep } from '../bootstrap.ts';
 import type { Log, Timers } from '../ports/system.ts';
 import { formatChatConnectionStatus } from '../messages/cli/service.ts';
-import { type ChatAccess, checkChats, checkWebhook, type Endpoints, loadChats, stopChats } from './chats.ts';
+import {
+  type ChatAccess,
+  checkChats,
+  checkWebhook,
+  type Endpoints,
+  listReachableChats,
+  loadChats,
+  stopChats,
+} from './chats.ts';
 import { applyRetention } from './retention.ts';
 import type { MonitoringServer } from './monitoring.ts';
 import { CHATS } from '../domain/common/person.ts';
@@ -97,8 +109,15 @@ export async function startService(options: ServiceOptions): Promise<Result<Serv
     webhook: config.webhookUrl == null ? undefined : createWebhook(config.webhookUrl),
     minEditMs: 2_000,
     ...(observed === undefined ? {} : { metrics: observed.metrics }),
-    localChecks: async (store) =>
-      (await Promise.all([options.localChecks(store), checkChats(chats, timers), checkWebhook(config, clock)])).flat(),
+    async localChecks(store): Promise<readonly DoctorCheck[]> {
+      const checks = await Promise.all([
+        options.localChecks(store),
+        checkChats(chats, timers),
+        testWebhook(config, lockstep.deps),
+        config.heartbeatUrl == null ? [] : checkHeartbeat(store, { isConfigured: true, now: clock.nowMs() }),
+      ]);
+      return checks.flat();
+    },
   });
   if (!opened.ok) {
     await stopChats(chats, timers);
@@ -132,6 +151,7 @@ export async function startService(options: ServiceOptions): Promise<Result<Serv
     log.error('failed to close removed clusters', {}, cause),
   );
   const watch = startWatch(lockstep.deps);
+  const heartbeats = startHeartbeats(config, lockstep.deps, { watch, chats, stopping: stopping.signal });
   const schedule = { timers, log, signal: stopping.signal };
   const loops = runPeriodicTasks(lockstep, schedule, () => {
     observed?.heartbeat();
@@ -154,13 +174,42 @@ export async function startService(options: ServiceOptions): Promise<Result<Serv
         stopping.abort();
         observed?.markShuttingDown();
         consoles.stopAccepting();
-        await Promise.all([watch.stop(), stopChats(chats, timers)]);
+        await Promise.all([watch.stop(), heartbeats, stopChats(chats, timers)]);
         await Promise.all([loops, retention.then(() => lockstep.stop())]);
         consoles.close();
       })();
       return stopped;
     },
   });
+}
+
+/** A test event that arrives also ends a failure that no later event has ended. */
+async function testWebhook(access: ChatAccess, deps: AppDeps): Promise<readonly DoctorCheck[]> {
+  const checks = await checkWebhook(access, deps.clock);
+  if (checks[0]?.state === 'ok') {
+    await recordWebhookResult(deps, { kind: 'delivered', externalId: 'test' }).catch((cause: unknown) =>
+      deps.log.warn('cannot store that the webhook works', { why: String(cause) }),
+    );
+  }
+  return checks;
+}
+
+async function startHeartbeats(
+  { heartbeatUrl }: ChatAccess,
+  deps: AppDeps,
+  {
+    watch,
+    chats,
+    stopping,
+  }: { readonly watch: Watch; readonly chats: readonly ChatAdapter[]; readonly stopping: AbortSignal },
+): Promise<void> {
+  if (heartbeatUrl == null) return;
+  const options = {
+    receiver: createHeartbeatReceiver(heartbeatUrl),
+    listOverdue: () => watch.listOverdue(),
+    listReachableChats: () => listReachableChats(chats),
+  };
+  await sendHeartbeats(deps, options, stopping);
 }
 
 interface ChatStart {

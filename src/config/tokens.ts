@@ -9,6 +9,7 @@ import { ENVIRONMENT_ERRORS } from '../messages/configuration/environment.ts';
 import type { ConfigProblem } from './problem.ts';
 import {
   parseDiscordToken,
+  parseHeartbeatUrl,
   parseListenHost,
   parsePort,
   parseSigningSecret,
@@ -36,11 +37,12 @@ export interface Tokens {
   readonly slack: { readonly botToken: string; readonly receive: SlackReceiveMode } | null;
   readonly discord: { readonly token: string; readonly guildId: string | null } | null;
   readonly webhookUrl: string | null;
+  readonly heartbeatUrl: string | null;
   /** All secret values. They must be registered for log redaction before anything else runs. */
   readonly secrets: readonly string[];
 }
 
-export const NO_TOKENS: Tokens = { slack: null, discord: null, webhookUrl: null, secrets: [] };
+export const NO_TOKENS: Tokens = { slack: null, discord: null, webhookUrl: null, heartbeatUrl: null, secrets: [] };
 
 export function hasChat(tokens: Pick<Tokens, (typeof CHATS)[number]>): boolean {
   return CHATS.some((chat) => tokens[chat] !== null);
@@ -59,6 +61,7 @@ export function readTokens(
   const token = parseVariable(variables, 'DISCORD_BOT_TOKEN', parseDiscordToken, problems);
   const guildId = parseVariable(variables, 'DISCORD_GUILD_ID', parseSnowflake, problems);
   const webhookUrl = parseVariable(variables, 'LOCKSTEP_WEBHOOK_URL', parseWebhookUrl, problems);
+  const heartbeatUrl = parseVariable(variables, 'LOCKSTEP_HEARTBEAT_URL', parseHeartbeatUrl, problems);
   checkSlack(variables, problems);
   for (const cluster of clusters) problems.push(...findChannelsWithoutToken(cluster, variables));
   const socket = appToken === null ? null : ({ kind: 'socket', appToken } as const);
@@ -68,7 +71,8 @@ export function readTokens(
     slack: botToken === null || receive === null ? null : { botToken, receive },
     discord: token === null ? null : { token, guildId },
     webhookUrl,
-    secrets: [botToken, appToken, signingSecret, token, webhookUrl].filter((secret) => secret !== null),
+    heartbeatUrl,
+    secrets: [botToken, appToken, signingSecret, token, webhookUrl, heartbeatUrl].filter((secret) => secret !== null),
   };
 }
 

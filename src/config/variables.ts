@@ -28,6 +28,7 @@ export const VARIABLES = [
   'LOCKSTEP_METRICS_PORT',
   'LOCKSTEP_METRICS_HOST',
   'LOCKSTEP_WEBHOOK_URL',
+  'LOCKSTEP_HEARTBEAT_URL',
 ] as const;
 export type VariableName = (typeof VARIABLES)[number];
 
@@ -147,8 +148,16 @@ export function parseDiscordToken(value: string): Result<string, Hint> {
   return err(ENVIRONMENT_ERRORS.discordToken(findUnexpectedChar(value)));
 }
 
+function isHttpUrl(value: string): boolean {
+  return /^https?:\/\/\S/i.test(value) && URL.canParse(value);
+}
+
 export function parseWebhookUrl(value: string): Result<string, Hint> {
-  return /^https?:\/\/\S/i.test(value) && URL.canParse(value) ? ok(value) : err(ENVIRONMENT_ERRORS.webhookUrl());
+  return isHttpUrl(value) ? ok(value) : err(ENVIRONMENT_ERRORS.receiverUrl('https://ntfy.example.com/TOPIC'));
+}
+
+export function parseHeartbeatUrl(value: string): Result<string, Hint> {
+  return isHttpUrl(value) ? ok(value) : err(ENVIRONMENT_ERRORS.receiverUrl('https://hc-ping.com/UUID'));
 }
 
 export function parseSnowflake(value: string): Result<string, Hint> {

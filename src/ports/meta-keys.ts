@@ -22,6 +22,8 @@ export const META_KEYS = {
 
   /** Since when and why the webhook has been failing. */
   webhookFailure: 'webhook-failure',
+  /** The outcome of the service's last heartbeat. */
+  heartbeat: 'heartbeat',
   /** When the database was last restored from a backup (ms). */
   restoredAt: 'restored-at',
   /** The groups of clusters that became unreachable together. */

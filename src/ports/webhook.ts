@@ -37,4 +37,6 @@ export interface WebhookEvent {
 
 export interface Webhook {
   send(event: WebhookEvent): Promise<DeliveryResult>;
+  /** Opens a connection and sends no request, because a pager could take any request for an event. */
+  isReachable(): Promise<boolean>;
 }

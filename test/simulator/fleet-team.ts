@@ -10,8 +10,8 @@ export const ON_CALL = 'slack:group:S1';
 /** A spec is a cluster's name, or see `buildFleetClusters`. The caller closes the team. */
 export async function openTeam(...specs) {
   const [messages, events] = [[], []];
-  /** `postEveryMs` is the channel's rate limit. */
-  const faults = { webhook: null, postEveryMs: 0 };
+  /** `postEveryMs` is the channel's rate limit, and `channel` the reason for which it refuses the bot. */
+  const faults = { webhook: null, postEveryMs: 0, channel: null };
   const toShown = ({ message, files = [] }) => ({
     text: renderMessage({ ...message, actions: [] }, { width: Infinity, style: PLAIN }).join('\n'),
     message,
@@ -23,6 +23,7 @@ export async function openTeam(...specs) {
   const slack = {
     platform: 'slack',
     async post({ channel, thread, user }, card, id) {
+      if (faults.channel !== null) return { kind: 'blocked', reason: faults.channel };
       const at = fleet.clock.nowMs();
       const afterMs = (messages.findLast((one) => one.channel === channel)?.at ?? 0) + faults.postEveryMs - at;
       if (afterMs > 0) return { kind: 'retry', afterMs, reason: 'rate limit', isRateLimit: true };
@@ -55,6 +56,7 @@ export async function openTeam(...specs) {
       events.push(event);
       return { kind: 'delivered' };
     },
+    isReachable: async () => true,
   };
   const settings = {
     channels: { slack: 'C1', discord: null },

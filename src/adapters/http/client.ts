@@ -1,5 +1,5 @@
 /**
- * The HTTP client for Slack, Discord and the webhook. After a request fails, no connection that was open at that time
+ * The HTTP client for Slack, Discord, the webhook and the heartbeat. After a request fails, no connection that was open at that time
  * is used again: a firewall that loses its state silently drops the packets of all of them.
  *
  * The built-in `fetch` has no way to discard its connections. Since Node.js 26 it also uses HTTP/2, where a timeout
@@ -32,6 +32,32 @@ export function fetchResponseHead(url: string | URL, request: HttpRequest): Prom
   return send(url, request, async (response) => {
     await response.body?.cancel();
     return response;
+  });
+}
+
+/** Like `fetch`, but reads only the first chunk of the response body, as text. */
+export function fetchResponseStart(
+  url: string | URL,
+  request: HttpRequest,
+): Promise<ResponseHead & { readonly start: string }> {
+  return send(url, request, async ({ ok, status, headers, body }) => {
+    const reader: ReadableStreamDefaultReader<Uint8Array> | undefined = body?.getReader();
+    const chunk = await reader?.read();
+    await reader?.cancel();
+    return { ok, status, headers, start: new TextDecoder().decode(chunk?.value) };
+  });
+}
+
+/** Whether the URL's server accepts a connection and, for HTTPS, completes the handshake. No request is sent. */
+export async function canConnect(url: URL, timeoutMs: number): Promise<boolean> {
+  const { buildConnector } = await import('undici');
+  const hostname = url.hostname.replace(/^\[(.*)\]$/, '$1');
+  const target = { hostname, host: url.host, protocol: url.protocol, port: url.port };
+  return new Promise((resolve) => {
+    buildConnector({ timeout: timeoutMs })(target, (error, socket) => {
+      socket?.destroy();
+      resolve(error === null);
+    });
   });
 }
 

@@ -96,6 +96,12 @@ export function createSlackChat(options: SlackChatOptions): ChatAdapter {
       return true;
     },
     isUp: connection.isUp,
+    // Events arrive with another token, or without any connection of Lockstep's.
+    answersCalls: () =>
+      api.call('auth.test', {}).then(
+        () => true,
+        () => false,
+      ),
     check: () => checkSlack({ api, clusters, connection, groups: listConfiguredGroups() }),
   };
 }

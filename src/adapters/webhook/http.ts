@@ -1,25 +1,19 @@
 /** Posts events as JSON. It follows no redirect and reads no response body, so a receiver can only accept or refuse. */
-import { unescape as unescapeLogin } from 'node:querystring';
 import { toVisibleLine } from '../../domain/common/escape-text.ts';
 import { truncate } from '../../domain/common/truncate.ts';
 import { WEBHOOK_TEXT } from '../../messages/webhook.ts';
 import type { DeliveryResult } from '../../ports/chat.ts';
 import type { Webhook, WebhookEvent } from '../../ports/webhook.ts';
-import { fetchResponseHead, type ResponseHead } from '../http/client.ts';
+import { canConnect, fetchResponseHead, type ResponseHead } from '../http/client.ts';
+import { describeRequestError, parseReceiver, TIMEOUT_MS } from './receiver.ts';
 
-const TIMEOUT_MS = 10_000;
 const MAX_TEXT_LENGTH = 500;
 /** The receiver rejects this body, and would reject it again. */
 const REJECTED_BODY = [400, 413, 422];
 
 export function createWebhook(address: string): Webhook {
-  const url = new URL(address);
-  const login = unescapeLogin(`${url.username}:${url.password}`);
-  url.username = url.password = '';
-  const headers = {
-    'content-type': 'application/json',
-    ...(login !== ':' && { authorization: `Basic ${Buffer.from(login).toString('base64')}` }),
-  };
+  const { url, headers: login } = parseReceiver(address);
+  const headers = { 'content-type': 'application/json', ...login };
   return {
     async send(event) {
       const signal = AbortSignal.timeout(TIMEOUT_MS);
@@ -27,12 +21,10 @@ export function createWebhook(address: string): Webhook {
         const request = { method: 'POST', headers, body: toBody(event), redirect: 'manual', signal } as const;
         return toResult(event, await fetchResponseHead(url, request));
       } catch (error) {
-        const reason = signal.aborted
-          ? WEBHOOK_TEXT.timedOut(TIMEOUT_MS / 1000)
-          : WEBHOOK_TEXT.unreachable(getErrorCode(error));
-        return { kind: 'retry', afterMs: 0, reason };
+        return { kind: 'retry', afterMs: 0, reason: describeRequestError(error, signal) };
       }
     },
+    isReachable: () => canConnect(url, TIMEOUT_MS),
   };
 }
 
@@ -69,11 +61,4 @@ function toResult({ id }: WebhookEvent, { ok, status, headers }: ResponseHead): 
   const reason = WEBHOOK_TEXT.refused(status);
   if (REJECTED_BODY.includes(status)) return { kind: 'gone', reason };
   return { kind: 'retry', afterMs: (Number(headers.get('retry-after')) || 0) * 1000, reason };
-}
-
-/** An error's message can contain the URL. */
-function getErrorCode(error: unknown): string {
-  const cause = error instanceof Error && error.cause instanceof Error ? error.cause : error;
-  if (!(cause instanceof Error)) return 'Error';
-  return 'code' in cause && typeof cause.code === 'string' ? cause.code : cause.name;
 }

@@ -62,6 +62,8 @@ export interface ChatAdapter extends ChatPort {
   stop(): Promise<void>;
   /** Whether the platform is currently connected. */
   readonly isUp: () => boolean;
+  /** Whether the platform accepts a call with the bot's token. Absent if `isUp` shows that already. Never rejects. */
+  readonly answersCalls?: () => Promise<boolean>;
   /**
    * Checks the token, scopes, intents, permissions and channels. A failed check's `next` says which setting to change.
    */

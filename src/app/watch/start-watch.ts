@@ -26,6 +26,8 @@ export interface Watch {
    * periods immediately.
    */
   reconfigured(): void;
+  /** Lists the clusters whose next probe should have completed long ago. */
+  listOverdue(): readonly ClusterName[];
   /** Stops starting probes, and resolves when those in progress have ended. Idempotent. */
   stop(): Promise<void>;
 }
@@ -38,6 +40,8 @@ const MIN_CONCURRENCY = 16;
 const CONCURRENCY_PER_CLUSTER = 1 / 6;
 /** How often to check whether monitoring has been turned on for an unmonitored cluster. */
 const IDLE_POLL_MS = 5_000;
+/** A probe ends within this time after it was due, even if it has to queue and every member times out. */
+const OVERDUE_MS = 3 * 60_000;
 const REMINDER_POLL_MS = 60_000;
 /** After a start or a mute, monitoring gets this long to find that an alert has ended, before it repeats the alert. */
 const ALERT_REMINDER_DELAY_MS = 5 * 60_000;
@@ -55,6 +59,8 @@ interface ClusterLoop {
   /** Aborted to wake the cluster's monitoring loop from its sleep. */
   wake: AbortController;
   everyMs: number | null;
+  /** When the iteration after the last successful one was due, on the monotonic clock. */
+  expectedAt: number;
   ended: Promise<void>;
 }
 
@@ -73,7 +79,12 @@ export function startWatch(deps: WatchDeps, options: WatchOptions = {}): Watch {
     }
     for (const { name, watchEveryMs } of deps.clusters) {
       if (all.has(name) || signal.aborted) continue;
-      const clusterLoop: ClusterLoop = { wake: new AbortController(), everyMs: watchEveryMs, ended: Promise.resolve() };
+      const clusterLoop: ClusterLoop = {
+        wake: new AbortController(),
+        everyMs: watchEveryMs,
+        expectedAt: deps.clock.monotonicMs(),
+        ended: Promise.resolve(),
+      };
       all.set(name, clusterLoop);
       clusterLoop.ended = monitorCluster(context, name, clusterLoop).finally(() => all.delete(name));
     }
@@ -83,6 +94,8 @@ export function startWatch(deps: WatchDeps, options: WatchOptions = {}): Watch {
   let ended: Promise<void> | null = null;
   return {
     reconfigured,
+    listOverdue: () =>
+      [...all].filter(([, { expectedAt }]) => deps.clock.monotonicMs() - expectedAt > OVERDUE_MS).map(([name]) => name),
     stop() {
       ended ??= (async () => {
         stopping.abort();
@@ -114,6 +127,7 @@ async function monitorCluster(context: LoopContext, name: ClusterName, clusterLo
     let waitMs = IDLE_POLL_MS;
     try {
       waitMs = await runIteration(context, cluster, loopState);
+      clusterLoop.expectedAt = deps.clock.monotonicMs() + waitMs;
     } catch (cause) {
       deps.log.error('monitoring probe failed', { cluster: name }, cause);
     }

@@ -10,7 +10,13 @@ import type { DeliveryResult } from '../../ports/chat.ts';
 import type { Store } from '../../ports/store.ts';
 import type { WatchDeps } from './watch-deps.ts';
 
-const FAILURE = z.object({ since: z.number(), reason: z.string(), isReported: z.boolean() });
+const FAILURE = z.object({
+  since: z.number(),
+  reason: z.string(),
+  isReported: z.boolean(),
+  /** False if the receiver has only rejected one event's content. */
+  isRetrying: z.boolean().default(true),
+});
 
 /** A receiver that is only restarting is back within this time. */
 const REPORT_AFTER_MS = 4 * MINUTE_MS;
@@ -33,7 +39,8 @@ export async function recordWebhookResult(deps: WatchDeps, result: DeliveryResul
   metrics?.recordWebhook(since);
   const isDue = result.kind !== 'retry' || clock.nowMs() - since >= REPORT_AFTER_MS;
   if (isDue && before?.isReported !== true) await postInAllChannels(deps, WEBHOOK_TEXT.failing(result.reason));
-  const failure = { since, reason: result.reason, isReported: isDue || before?.isReported === true };
+  const isReported = isDue || before?.isReported === true;
+  const failure = { since, reason: result.reason, isReported, isRetrying: result.kind === 'retry' };
   await store.setMeta(META_KEYS.webhookFailure, JSON.stringify(failure));
 }
 

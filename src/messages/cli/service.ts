@@ -102,6 +102,7 @@ export const RESTART_ONLY_SETTINGS = [
   'metrics',
   'proxy',
   'webhookUrl',
+  'heartbeatUrl',
 ] as const;
 type RestartOnlySetting = (typeof RESTART_ONLY_SETTINGS)[number];
 
@@ -113,6 +114,7 @@ const RESTART_ONLY_LABELS: Readonly<Record<RestartOnlySetting, string>> = {
   metrics: 'LOCKSTEP_METRICS_PORT and LOCKSTEP_METRICS_HOST',
   proxy: 'HTTPS_PROXY and NO_PROXY',
   webhookUrl: 'LOCKSTEP_WEBHOOK_URL',
+  heartbeatUrl: 'LOCKSTEP_HEARTBEAT_URL',
 };
 
 export function formatReloaded(

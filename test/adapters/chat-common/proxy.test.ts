@@ -2,9 +2,13 @@
  * Tests Slack and Discord on a host that can only reach the internet through an HTTP proxy. The real SDKs connect over
  * TLS through a small local proxy.
  */
+import { once } from 'node:events';
+import { createServer } from 'node:https';
 import tls from 'node:tls';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { installProxy, matchesNoProxy } from '../../../src/adapters/chat-common/proxy.ts';
+import { createHeartbeatReceiver } from '../../../src/adapters/webhook/heartbeat.ts';
+import { createWebhook } from '../../../src/adapters/webhook/http.ts';
 import { message } from '../../../src/chat/build.ts';
 import { startProxy, type Proxy } from '../../support/system/http-proxy.ts';
 import { TLS } from '../../support/system/tls.ts';
@@ -64,6 +68,19 @@ test('sends Discord gateway traffic, messages and files through the proxy', asyn
   const card = { message: message('prod', 'good', []), data: null, files: [FILE] };
   expect(await chat.post(address, card, 'n1')).toMatchObject({ kind: 'delivered' });
   expect(proxy.requests[0]).toEqual({ target: new URL(server.apiUrl).host, login: 'bot:p@ss' });
+  expect(directConnections).toEqual([]);
+});
+
+test('sends the heartbeat and the check of the webhook through the proxy', async () => {
+  const proxy = await startProxy(cleanup);
+  useProxy(proxy);
+  const server = createServer(TLS, (_request, response) => response.end('OK')).listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  cleanup.push(async () => void server.close().closeAllConnections());
+  const target = `127.0.0.1:${server.address().port}`;
+  expect(await createHeartbeatReceiver(`https://${target}/s3cret`).send()).toMatchObject({ ok: true });
+  expect(await createWebhook(`https://${target}/s3cret`).isReachable()).toBe(true);
+  expect(proxy.requests).toMatchObject([{ target }, { target }]);
   expect(directConnections).toEqual([]);
 });
 

@@ -1,0 +1,30 @@
+/**
+ * Requests the heartbeat's URL with GET, the one method that every version of Uptime Kuma's push monitor and Healthchecks
+ * accept. The URL's query is sent unchanged, and no redirect is followed.
+ */
+import { err, ok } from '../../domain/common/result.ts';
+import { HEARTBEAT_TEXT } from '../../messages/heartbeat.ts';
+import { WEBHOOK_TEXT } from '../../messages/webhook.ts';
+import type { HeartbeatReceiver } from '../../ports/heartbeat.ts';
+import { fetchResponseStart } from '../http/client.ts';
+import { describeRequestError, parseReceiver, TIMEOUT_MS } from './receiver.ts';
+
+/** Healthchecks answers with status 200 even if it has ignored the request: https://healthchecks.io/docs/http_api/ */
+const IGNORED = /^OK \((not found|rate limited)\)/;
+
+export function createHeartbeatReceiver(address: string): HeartbeatReceiver {
+  const { url, headers } = parseReceiver(address);
+  return {
+    async send() {
+      const signal = AbortSignal.timeout(TIMEOUT_MS);
+      try {
+        const response = await fetchResponseStart(url, { headers, redirect: 'manual', signal });
+        if (!response.ok) return err(WEBHOOK_TEXT.refused(response.status));
+        const [, reason] = IGNORED.exec(response.start) ?? [];
+        return reason === undefined ? ok(null) : err(HEARTBEAT_TEXT.ignored(reason));
+      } catch (error) {
+        return err(describeRequestError(error, signal));
+      }
+    },
+  };
+}
