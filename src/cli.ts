@@ -73,10 +73,10 @@ async function help(name: string | undefined, exitCode = 0): Promise<number> {
   return (await import('./cli/help-command.ts')).helpCommand(name, exitCode);
 }
 
-/** Flushes standard output and then exits explicitly, so that a leaked handle cannot keep the process alive. */
+/** Flushes standard output and standard error, and then exits explicitly, so that a leaked handle cannot keep the process alive. */
 function flushAndExit(code: number): void {
   process.exitCode = code;
-  process.stdout.write('', () => process.exit(code));
+  process.stdout.write('', () => process.stderr.write('', () => process.exit(code)));
 }
 
 const invocation = splitArguments(process.argv.slice(2));

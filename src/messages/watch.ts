@@ -100,6 +100,10 @@ export function formatEarlyWarning(cluster: string, warning: Alert, pkg: Packagi
   return `${cluster}${isAvailableUpdate ? '' : ' (early warning)'}: ${formatAlert(warning, { stuck: null, isFlapping: false, isWorse: false }, pkg)}`;
 }
 
+export function formatMoreOfKind(cluster: string, count: number, command: string): string {
+  return `${cluster} has ${count} more problems of the same kind. To see them: ${command}`;
+}
+
 const MAX_REMAINING = 3;
 
 export function formatAlertResolved(

@@ -95,7 +95,16 @@ interface Row {
   /** The permission that the command requires, or null if everyone may use it. */
   readonly asks: PolicyAction | null;
   /** The expected effect if the attempt is allowed. */
-  readonly effect: 'answer' | 'draft' | 'approved' | 'rejected' | 'aborted' | 'abort-asked' | 'resumed' | 'incident';
+  readonly effect:
+    | 'answer'
+    | 'draft'
+    | 'approved'
+    | 'rejected'
+    | 'aborted'
+    | 'abort-asked'
+    | 'resumed'
+    | 'incident'
+    | 'watch';
   readonly defaults: string;
   readonly policies?: Readonly<Partial<Record<PolicyName, string>>>;
 }
@@ -261,11 +270,11 @@ export const LINES: Readonly<Record<string, Row>> = {
   'incident lead carl': { stage: 'incident', effect: 'incident', ...OPERATE },
   'incident note INCIDENT "the rack was moved"': { stage: 'incident', effect: 'incident', ...INTERVENE },
   'watch list': { stage: 'none', effect: 'answer', ...viewOutcomes(VIEW_UNNAMED) },
-  'watch on': { stage: 'none', effect: 'answer', ...OPERATE },
-  'watch on prod': { stage: 'none', effect: 'answer', ...OPERATE_HIDDEN },
+  'watch on': { stage: 'none', effect: 'watch', ...OPERATE },
+  'watch on prod': { stage: 'none', effect: 'watch', ...OPERATE_HIDDEN },
   'watch unmute prod': { stage: 'none', effect: 'answer', ...OPERATE_HIDDEN },
-  'watch off prod': { stage: 'none', effect: 'answer', ...OPERATE_HIDDEN },
-  'watch mute prod 2h': { stage: 'none', effect: 'answer', ...OPERATE },
+  'watch off prod': { stage: 'none', effect: 'watch', ...OPERATE_HIDDEN },
+  'watch mute prod 2h': { stage: 'none', effect: 'watch', ...OPERATE },
   timeline: { stage: 'running', effect: 'answer', ...viewOutcomes(VIEW_UNNAMED) },
   'timeline RUN': { stage: 'running', effect: 'answer', ...viewOutcomes(VIEW_UNNAMED) },
   'timeline INCIDENT --format html': { stage: 'incident', effect: 'answer', ...viewOutcomes(VIEW_UNNAMED) },

@@ -321,6 +321,7 @@ function detectEffect(
   if (started.length > 0 && after?.state === 'approved') return 'approved';
   if (after?.state !== before?.state && (after?.state === 'rejected' || after?.state === 'aborted')) return after.state;
   if (after?.abortRequestedBy !== before?.abortRequestedBy) return 'abort-asked';
+  if (entries.some(({ says }) => says?.[0]?.code === 'watch-changed')) return 'watch';
   if (entries.some(({ kind }) => kind === 'note' || kind.startsWith('incident-'))) return 'incident';
   const answered = replies.some(({ kind }) => kind !== 'refusal' && kind !== 'problem');
   return answered ? 'answer' : 'nothing';

@@ -38,12 +38,7 @@ describe('an incident', () => {
     expect(data).toMatchObject({ state: 'open', severity: 'critical', origin: 'person', title: 'no member answers' });
     const card = lines.find((line) => line.data === null);
     expect(card?.to.user).toBeNull();
-    expect(card?.message.actions.map(({ label }) => label)).toEqual([
-      'Acknowledge',
-      'Mark mitigated',
-      'Resolve',
-      'Plan recovery',
-    ]);
+    expect(card?.message.actions.map(({ label }) => label)).toEqual(['Acknowledge', 'Plan recovery']);
     expect(lines.find((line) => line.data?.kind === 'incident')?.to.user).toBe('alice');
   });
 
@@ -82,7 +77,7 @@ describe('an incident', () => {
     await world.type('alice', 'status prod');
     const id = await openIncident();
     expect(only(await world.type('alice', '1'), 'incident')).toMatchObject({ incident: id, state: 'acknowledged' });
-    const lines = await world.type('alice', '3');
+    const lines = await world.type('alice', '1');
     expect(only(lines, 'plan').run).not.toBeNull();
   });
 

@@ -115,7 +115,7 @@ describe('a read-only cluster', () => {
     ]);
     const labels = listLabels(await world.type('alice', 'runs'));
     expect(labels).toEqual(['Acknowledge', 'Explain']);
-    expect(only(await world.type('alice', '4'), 'explanation').cluster).toBe('prod');
+    expect(only(await world.type('alice', '2'), 'explanation').cluster).toBe('prod');
   });
 });
 

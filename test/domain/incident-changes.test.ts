@@ -50,7 +50,8 @@ describe('an incident change', () => {
     [{ kind: 'resolve', summary: null }, 'open, acknowledged, mitigated'],
     [{ kind: 'reopen', why: null }, 'mitigated, resolved'],
     [{ kind: 'lead', who: 'carol' }, 'open, acknowledged, mitigated'],
-    [{ kind: 'worsen', severity: 'critical', why: 'no member is online' }, 'open, acknowledged'],
+    [{ kind: 'worsen', severity: 'critical', why: 'no member is online' }, 'open, acknowledged, mitigated'],
+    [{ kind: 'unacknowledge' }, 'acknowledged, mitigated'],
   ])('%o is allowed only in these states: %s', (change, states) => {
     const results = INCIDENT_STATES.map(
       (state) => [state, transitionIncident(incident({ state }), change, NOON)] as const,

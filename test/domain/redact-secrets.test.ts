@@ -18,6 +18,14 @@ test.each([
   ['config="map[powerflex.user.password:hunter2 size:1]"', 'config="map[powerflex.user.password:[redacted] size:1]"'],
   [`key = AQ${'Bx1/'.repeat(9)}==`, 'key = [redacted]'],
   ['GET /b/o?X-Amz-Signature=0a1b2c&x=1', 'GET /b/o?X-Amz-Signature=[redacted]&x=1'],
+  ['mc admin user svcacct add --secret-key hunter2 --json', 'mc admin user svcacct add --secret-key [redacted] --json'],
+  ['mc alias set b1 http://127.0.0.1:9000 admin hunter2', 'mc alias set b1 http://127.0.0.1:9000 admin [redacted]'],
+  ['config="map[environment.DB:hunter2 size:1]"', 'config="map[environment.DB:[redacted] size:1]"'],
+  ['config="map[bgp.peers.a.key:hunter2 size:1]"', 'config="map[bgp.peers.a.key:[redacted] size:1]"'],
+  [
+    'config="map[cloud-init.user-data:#cloud-config\\nchpasswd: hunter2]" project=shop',
+    'config="map[cloud-init.user-data:[redacted]" project=shop',
+  ],
   ['password: hunter2', 'password: [redacted]'],
   ['secret="cut in the mid', 'secret=[redacted]'],
 ])('redacts %s', (text, expected) => {
@@ -27,6 +35,7 @@ test.each([
 test.each([
   'level=warning msg="Bad trust password" ip="10.0.0.9:41234"',
   'Bearer token is missing',
+  'Failed rendering user-data: no such file or directory',
   'Invalid token: Not found',
   'core.trust_password is deprecated',
   'ab'.repeat(32),

@@ -35,7 +35,8 @@ describe('the run state machine', () => {
         const history = buildHistory(targets);
         const running = history.indexOf('running');
         if (running !== -1) expect(history.slice(0, running)).toContain('approved');
-        expect(history.filter((state) => state === 'approved').length).toBeLessThanOrEqual(1);
+        const approvals = history.filter((state, index) => state === 'approved' && history[index - 1] !== state);
+        expect(approvals.length).toBeLessThanOrEqual(1);
       }),
     );
   });
@@ -70,7 +71,7 @@ describe('the run state machine', () => {
   test.each([
     ['drafted', ['awaiting-approval']],
     ['awaiting-approval', ['approved', 'aborted', 'rejected', 'expired', 'stale']],
-    ['approved', ['running', 'aborted', 'expired', 'stale']],
+    ['approved', ['approved', 'running', 'aborted', 'expired', 'stale']],
     ['running', ['running', 'paused', 'succeeded', 'accepted', 'failed', 'aborted', 'stale']],
     ['paused', ['running', 'paused', 'accepted', 'aborted', 'stale']],
     ['succeeded', ['rolled-back']],

@@ -51,6 +51,8 @@ function createSite({ members, hasCeph = false, builds = { pair: 'fixed', from: 
     isLoaded: false,
     /** The free GiB of each member's pool of 1,000 GiB. The default is 400. */
     poolFreeGib: {},
+    /** More lines of each member's readings, for the pools that a test has added to the database. */
+    morePoolReadings: [],
     /** The members whose pool answers as one has in the storage lab. See `replaceLocalPool`. */
     recordedPools: {},
   };
@@ -97,7 +99,7 @@ function createMemberPorts(sites, { clock, sleep, advanceTo }) {
   const addHostParts = (site) => (parts, name) => {
     const add = (part, text) => parts.set(part, { code: 0, bytes: Buffer.from(text) });
     if (parts.has('pools')) {
-      add('pool-space', formatPoolReadings(site.poolFreeGib[name] ?? 400));
+      add('pool-space', [formatPoolReadings(site.poolFreeGib[name] ?? 400), ...site.morePoolReadings].join('\n'));
       if (site.recordedPools[name] !== undefined) replaceLocalPool(parts, site.recordedPools[name]);
     }
     addStagedPart(site, parts);

@@ -1,5 +1,6 @@
 /** Records what monitoring says on the timeline, exactly once, and gives it its messages in the cluster's channels. */
 import { canonicalJson } from '../../domain/common/canonical-json.ts';
+import { groupBy } from '../../domain/common/group-by.ts';
 import type { ClusterName } from '../../domain/common/ids.ts';
 import { CHATS } from '../../domain/common/person.ts';
 import { findLastCommand } from '../../domain/finding/remediation-step.ts';
@@ -9,6 +10,7 @@ import type { WatchEvent } from '../../domain/message-params/event-payloads.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import { buildOwnEntry, type NewTimelineEntry, type TimelineEntry } from '../../domain/timeline/timeline.ts';
 import type { Alert } from '../../domain/watch/assessment.ts';
+import { formatMoreOfKind } from '../../messages/watch.ts';
 import type { Address } from '../../ports/chat.ts';
 import type { Store } from '../../ports/store.ts';
 import { listChannelAddresses } from '../routing/card-addresses.ts';
@@ -16,6 +18,8 @@ import type { WatchDeps } from './watch-deps.ts';
 
 /** Number of recent timeline entries to search for a duplicate of a notification. */
 const DEDUPE_WINDOW = 200;
+/** The most messages that one probe causes for one kind of finding. */
+const MAX_MESSAGES = 4;
 
 /** Returns the cluster's channels. Without any, it is the console if there is a webhook or no chat platform. */
 export function listNotificationAddresses(
@@ -60,9 +64,50 @@ export async function publishEntries(
   cluster: ClusterConfig,
   entries: readonly NewTimelineEntry[],
 ): Promise<void> {
-  for (const entry of await appendOnce(deps, entries)) {
-    if (entry.incident === null) await postEntry(deps, cluster, entry);
+  for (const entry of await appendOnce(deps, limitMessages(entries))) {
+    if (entry.incident === null && !isImplied(entry)) await postEntry(deps, cluster, entry);
   }
+}
+
+/** Of many problems of one kind, the first few get a message and the others are counted. The timeline has them all. */
+function limitMessages(entries: readonly NewTimelineEntry[]): readonly NewTimelineEntry[] {
+  const kinds = groupBy(
+    entries.filter((entry) => !isImplied(entry)),
+    ({ finding }) => finding ?? '',
+  );
+  const excess = kinds.filter(({ length }) => length > MAX_MESSAGES).map((kind) => kind.slice(MAX_MESSAGES - 1));
+  const hidden = new Set(excess.flat());
+  return [...entries.map((entry) => (hidden.has(entry) ? toImplied(entry) : entry)), ...excess.flatMap(buildCount)];
+}
+
+function findWatchEvent({ says = [] }: NewTimelineEntry): WatchEvent | undefined {
+  return says.find((one): one is WatchEvent => ['trouble', 'warning', 'offer'].includes(one.code));
+}
+
+function isImplied(entry: NewTimelineEntry): boolean {
+  return findWatchEvent(entry)?.isImplied === true;
+}
+
+function toImplied(entry: NewTimelineEntry): NewTimelineEntry {
+  const event = findWatchEvent(entry);
+  return event === undefined ? entry : { ...entry, says: [{ ...event, isImplied: true }] };
+}
+
+function buildCount(hidden: readonly NewTimelineEntry[]): readonly NewTimelineEntry[] {
+  const [first] = hidden;
+  if (first?.cluster == null) return [];
+  const advises = `explain ${first.cluster}`;
+  const line = formatMoreOfKind(first.cluster, hidden.length, advises);
+  const says = [{ code: 'more-of-kind', since: findWatchEvent(first)?.since ?? first.happenedAt, advises }] as const;
+  const { incident, finding } = first;
+  return [
+    {
+      ...buildOwnEntry(first.cluster, 'watch-said', first.happenedAt, line),
+      incident,
+      says,
+      ...(finding && { finding }),
+    },
+  ];
 }
 
 /** Posts the entry as a top-level message in each of the cluster's channels. */

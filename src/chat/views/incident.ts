@@ -144,8 +144,8 @@ function formatIncidentHeadline(view: IncidentView, pkg: Packaging): string {
   if (run !== null) return formatRunHeadline(run);
   if (incident.state === 'resolved') return INCIDENT_CARD.resolved(incident);
   // A user can mark an incident as mitigated while its alert still fires.
-  const hasAlert = view.problems.some(({ isAlert }) => isAlert);
-  if (incident.state === 'mitigated' && !hasAlert) return INCIDENT_CARD.mitigated(incident);
+  const isPremature = incident.mitigated?.by !== 'lockstep' && view.problems.some(({ isAlert }) => isAlert);
+  if (incident.state === 'mitigated' && !isPremature) return INCIDENT_CARD.mitigated(incident);
   const problem = hasUserTitle(incident) ? incident.title : (view.problems[0]?.title ?? incident.title);
   const headline = formatOutage(view, pkg) ?? truncateSentences(problem, MAX_HEADLINE_LENGTH);
   return incident.lead === null ? INCIDENT_CARD.unassigned(headline) : headline;

@@ -330,14 +330,31 @@ function requestBlocks(view: PlanView): readonly Block[] {
       given.length === 0 ? '' : PLAN_CARD.approvedBy(listAll(names)),
       ...(view.windowOpensAt === undefined
         ? [formatApprovalsNeeded(view.plan, left, given.length > 0), ...approverParts(view)]
-        : [
-            PLAN_CARD.windowClosed(formatScheduledTime(view.windowOpensAt), view.approvers.length > 0),
-            ...people(view.approvers),
-          ]),
+        : closedWindowParts(view, view.windowOpensAt)),
       expiresAt === null ? '.' : PLAN_CARD.expires(formatMinutes(expiresAt - now), clockTime(expiresAt, now)),
     ),
     ...(lapsed.length === 0 ? [] : [text(formatInvalidatedApprovals(lapsed.map(({ says }) => says)))]),
-    ...approveCommandBlocks(view),
+    ...(isRepairLockedOut(view) ? repairNowBlocks(view.run, view.plan) : approveCommandBlocks(view)),
+  ];
+}
+
+/** Whether the plan repairs an outage, and the closed window leaves no one who could approve it. */
+function isRepairLockedOut({ plan, windowOpensAt, approvers }: PlanView): boolean {
+  return plan.isRepair === true && windowOpensAt !== undefined && approvers.length === 0;
+}
+
+function closedWindowParts(view: PlanView, opensAt: number): readonly Part[] {
+  const time = formatScheduledTime(opensAt);
+  if (isRepairLockedOut(view)) return [PLAN_CARD.repairWindowClosed(time)];
+  return [PLAN_CARD.windowClosed(time, view.approvers.length > 0), ...people(view.approvers)];
+}
+
+/** `explain` has no commands by hand while a plan waits, and never for a run that declares members dead. */
+function repairNowBlocks(run: string, plan: Plan): readonly Block[] {
+  const approve = formatApproveCommand(run, plan, { needsBreakGlass: false });
+  return [
+    text(...richTextParts(PLAN_CARD.exemptRepair(approve))),
+    ...(listDeadMembers(plan).length > 0 ? [] : [text(...richTextParts(PLAN_CARD.repairByHand(plan.cluster)))]),
   ];
 }
 

@@ -5,7 +5,7 @@
 
 const REDACTED = '[redacted]';
 
-const SECRET_WORD = String.raw`secret|passw(?:or)?d|passphrase|token|credentials?|authorization|(?:api|access|private|client|certificate)[._-]?key`;
+const SECRET_WORD = String.raw`secret|passw(?:or)?d|passphrase|token|credentials?|authorization|(?:api|access|secret|private|client|certificate)[._-]?key`;
 /** A setting or field whose name has one of the words, or one that holds an environment or cloud-init data. */
 const SECRET_KEY = String.raw`(?:(?:${SECRET_WORD})[\w.-]{0,40}|\benv(?:ironment(?:\.\w{1,80})?)?|(?:user|vendor)-data)`;
 /** A value in quotes, in the escaped quotes of a quoted message, or without any. A line may be cut inside a value. */
@@ -26,6 +26,12 @@ const PATTERNS: readonly RegExp[] = [
   /(\b(?:[\w-]{0,20}signature|sig)=)[^\s"'&\\]+/gi,
   // A setting with a dot or an underscore in its name, as Go prints a map or a client takes its arguments.
   new RegExp(String.raw`(\w[._](?:${SECRET_WORD})(?:: ?| ))(?!(?:is|was|has|must|cannot|for|and|to)\b)${VALUE}`, 'gi'),
+  // The same for an instance's environment and cloud-init data, and for the key of a BGP or OVN peer.
+  new RegExp(String.raw`(\benvironment\.\w{1,80}:|\bpeers\.[\w-]{1,80}\.key:)${VALUE}`, 'g'),
+  // Cloud-init data has spaces, so its end in a map is unknown.
+  /(\b(?:user|vendor)-data:)(?!\s)(?:\\.|[^"\\])*/g,
+  // LXD configures the client of a storage bucket with the secret key as the last argument.
+  new RegExp(String.raw`(\bmc alias set(?: \S{1,200}){3} )${VALUE}`, 'g'),
   // After `token:`, an error message goes on in words.
   /(\btoken: )(?=[a-z]{0,200}[^a-z\s"'\\.,:;])(?![A-Z][a-z]{0,20}\b[ :])[^\s"'&\\]+/g,
   new RegExp(String.raw`(${SECRET_KEY}(?:=|\\?": ?))${VALUE}`, 'gi'),

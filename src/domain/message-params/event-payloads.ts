@@ -385,9 +385,9 @@ export interface WatchEvent {
    * `trouble`: an alert. `over`: the alert has cleared. `offer`: an update is available. `relapse`: tells the channel
    * that an incident was reopened or has become worse. `reachable`: tells it that clusters which were lost together
    * have returned.
-   * `reminder`: repeats an alert that nobody has acknowledged.
+   * `reminder`: repeats an alert that nobody has acknowledged. `more-of-kind`: counts problems that get no message.
    */
-  readonly code: 'trouble' | 'warning' | 'offer' | 'over' | 'relapse' | 'reachable' | 'reminder';
+  readonly code: 'trouble' | 'warning' | 'offer' | 'over' | 'relapse' | 'reachable' | 'reminder' | 'more-of-kind';
   /** The suggested command at the end of the entry's text. */
   readonly advises?: string;
   /** The short form of an alert, for its thread. `next` also ends with `advises`. Absent if nothing may be left out. */
@@ -403,7 +403,7 @@ export interface WatchEvent {
   readonly since?: number;
   /** The message mentions the cluster's `notify` list. */
   readonly mentions?: true;
-  /** An earlier message says the same, so a chat thread leaves this one out. */
+  /** Another message says the same or counts it, so a chat leaves this one out. */
   readonly isImplied?: true;
   /** The finding does not count for the cluster's health. */
   readonly isInformational?: true;

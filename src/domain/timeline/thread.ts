@@ -68,7 +68,7 @@ const AUDIENCES: Readonly<Partial<Record<TimelineKind, AudienceRule>>> = {
 function getMonitoringAudience({ run }: TimelineEntry, payload: EntryPayload | undefined): Audience {
   // Reminders and the notices of a relapse and a return are posted in the channel itself.
   if (run !== null || ['reminder', 'relapse', 'reachable'].includes(payload?.code ?? '')) return 'none';
-  return payload?.code === 'trouble' && payload.isImplied === true ? 'console' : 'all';
+  return payload !== undefined && 'isImplied' in payload ? 'console' : 'all';
 }
 
 function getNoteAudience({ run, author }: TimelineEntry, payload: EntryPayload | undefined): Audience {

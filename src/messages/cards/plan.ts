@@ -1,4 +1,5 @@
 /** Text of the approval card and its Details view. */
+import { lxdCommand, richText } from '../../domain/common/rich-text.ts';
 import type { PatchParams } from '../../domain/enums/step-kinds.ts';
 import {
   includesNewInstances,
@@ -93,6 +94,12 @@ export const PLAN_CARD = {
     hasApprovers
       ? `The maintenance window is closed until ${opensAt}, so this needs a break-glass approval from `
       : `No one can approve this: the maintenance window is closed until ${opensAt}, and approvals.breakGlass lists no one. Plan it with --at window. Only a repair that status advises can be exempt (changeWindow.exemptRepairs)`,
+  repairWindowClosed: (opensAt: string) =>
+    `No one can approve this yet: the maintenance window is closed until ${opensAt}`,
+  exemptRepair: (approve: string) =>
+    richText`To repair now, set changeWindow.exemptRepairs: true in clusters.yaml, run "lockstep config reload" on Lockstep's host, and have an approver enter ${lxdCommand(approve)}.`,
+  repairByHand: (cluster: string) =>
+    richText`To repair by hand, reject this plan and follow ${lxdCommand(`explain ${cluster}`)}.`,
   starts: () => 'Starts',
   downtime: () => 'Downtime',
   instances: () => 'Instances',

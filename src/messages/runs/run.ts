@@ -149,6 +149,7 @@ const NON_RUN_CODES: Readonly<Record<Exclude<EntryPayload, RunEvent>['code'], tr
   relapse: true,
   reachable: true,
   reminder: true,
+  'more-of-kind': true,
   'watch-changed': true,
   impact: true,
   'problem-closed': true,

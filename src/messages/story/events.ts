@@ -25,7 +25,13 @@ const FOLDED_KINDS: ReadonlySet<TimelineEntry['kind']> = new Set([
   'verified',
 ]);
 
-const FOLDED_CODES: ReadonlySet<string> = new Set(['still-waits', 'relapse', 'reminder', 'incident-unacknowledged']);
+const FOLDED_CODES: ReadonlySet<string> = new Set([
+  'still-waits',
+  'relapse',
+  'reminder',
+  'more-of-kind',
+  'incident-unacknowledged',
+]);
 
 function isFolded(entry: TimelineEntry): boolean {
   return FOLDED_KINDS.has(entry.kind) || getEntryPayloads(entry).some(({ code }) => FOLDED_CODES.has(code));

@@ -76,7 +76,7 @@ test('sends the heartbeat and the check of the webhook through the proxy', async
   useProxy(proxy);
   const server = createServer(TLS, (_request, response) => response.end('OK')).listen(0, '127.0.0.1');
   await once(server, 'listening');
-  cleanup.push(async () => void server.close().closeAllConnections());
+  cleanup.push(async () => server.close().closeAllConnections());
   const target = `127.0.0.1:${server.address().port}`;
   expect(await createHeartbeatReceiver(`https://${target}/s3cret`).send()).toMatchObject({ ok: true });
   expect(await createWebhook(`https://${target}/s3cret`).isReachable()).toBe(true);

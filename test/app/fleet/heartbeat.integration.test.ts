@@ -28,7 +28,7 @@ async function start({ hasWebhook = false } = {}, ...specs) {
     outside,
     stopping,
     /** Lets a change take effect, and then counts the heartbeats of five minutes. */
-    async countHeartbeats(): Promise<number> {
+    countHeartbeats: async (): Promise<number> => {
       await team.wait(4.9 * 60);
       const before = outside.count;
       await team.watch(5);

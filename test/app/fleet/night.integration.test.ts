@@ -230,8 +230,27 @@ describe('outside the maintenance window', () => {
     expect((await findRun(team)).state).toBe('succeeded');
   });
 
+  test("each way that an outage's card names leads to the repair", async () => {
+    const team = await startTeam({ name: 'prod', changeWindow: CLOSED });
+    const card = await crash(team);
+    const findCommand = (name: string) => new RegExp(`/lxd (${name} \\w+)`).exec(card.text)[1];
+    await team.press('Ada', card, 'Plan recovery');
+    await team.watch(1);
+    expect(card.text).not.toContain('--at window');
+    const explain = findCommand('explain');
+    await team.press('Ada', card, 'Reject');
+    expect((await team.type('Ada', explain)).map(({ text }) => text).join()).toMatch(/sudo .*start/);
+
+    await team.press('Ada', card, 'Plan recovery');
+    await team.watch(1);
+    team.clusters[0].changeWindow = { ...CLOSED, exemptRepairs: true };
+    await team.type('Ben', findCommand('approve'));
+    await team.watch(2);
+    expect((await findRun(team)).state).toBe('succeeded');
+  });
+
   test.for([
-    [[], /No one can approve this.*exemptRepairs/s],
+    [[], /No one can approve this yet.*To repair now/s],
     [['slack:U3'], /closed until Sat.*break-glass approval from.*--break-glass/s],
   ])('the card says that %j can approve, and has no Approve button', async ([breakGlass, text]) => {
     const team = await startTeam({ name: 'prod', changeWindow: CLOSED, approvals: { ...APPROVALS, breakGlass } });

@@ -73,3 +73,21 @@ test('no instance is moved to a full pool, by an evacuation or a restore', async
   expect((await team.type('Ada', 'restore prod m2')).at(-1)).toMatchObject(saying(/local is full on m2/));
   expect(await team.store.listRuns({})).toMatchObject([{ strategy: 'evacuate', state: 'succeeded' }]);
 });
+
+test.for([
+  ['full', 0],
+  ['low', 90],
+])('30 pools that are %s cause a few messages, and the timeline has all', async ([, freeGib]) => {
+  const team = await startTeam('prod');
+  const { prod } = team.sites;
+  for (let id = 10; id < 40; id += 1) {
+    prod.sql(`INSERT INTO storage_pools (id, name, driver, state) VALUES (${id}, 'p${id}', 'dir', 1);
+      INSERT INTO storage_pools_nodes (storage_pool_id, node_id, state) SELECT ${id}, id, 1 FROM nodes`);
+    prod.morePoolReadings.push(`p${id} stat ${freeGib} ${2 ** 30} 0 0 1000 b${id} ef53`);
+  }
+  const posted = await team.watch();
+  const said = await team.store.listTimeline({ cluster: 'prod', kind: 'watch-said' });
+  expect(said.length).toBeGreaterThan(30);
+  expect(posted.length).toBeLessThanOrEqual(5);
+  expect(posted.at(-1)).toMatchObject(saying(new RegExp(`${said.length - 4} more problems .*explain prod`)));
+});

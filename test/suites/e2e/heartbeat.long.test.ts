@@ -42,7 +42,7 @@ async function setUp({ expect, onTestFinished }) {
     config: simulator.config,
     dataDir: join(folder.path, 'data'),
     heartbeatUrl: `http://${receiver.host}/ping/s3cret`,
-    async awaitHeartbeat(): Promise<void> {
+    awaitHeartbeat: async (): Promise<void> => {
       const before = requests.length;
       await expect.poll(() => requests.length, WAIT).toBeGreaterThan(before);
     },

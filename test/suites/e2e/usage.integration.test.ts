@@ -3,7 +3,7 @@ import { afterAll, describe, expect, test } from 'vitest';
 import { join } from 'node:path';
 import { makeTemporaryDirectory } from '../../support/system/temporary-directory.ts';
 import { run } from '../../support/e2e/cli.ts';
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { openStore } from '../../../src/adapters/sqlite/open-store.ts';
 import { aDraft, T0 } from '../../support/contract/store-fixtures.ts';
 
@@ -36,6 +36,15 @@ describe('the CLI', () => {
     [['audit', 'verify', '--data', join(home.path, 'absent')], 'No Lockstep database'],
     [['rehearsal'], 'requires --scenario and --dir'],
   ])('%j exits with 2 and explains the error', expectUsageError);
+
+  test('prints errors that are larger than the buffer of a pipe completely', async () => {
+    const path = join(home.path, 'many-errors.yaml');
+    const clusters = Array.from({ length: 1500 }, (_, index) => `  c${index}: {members: [m1], wrong${index}: 1}\n`);
+    writeFileSync(path, `clusters:\n${clusters.join('')}`);
+    const { stderr } = await run(['status', '--config', path]);
+    expect(stderr.length).toBeGreaterThan(256 * 1024);
+    expect(stderr.includes('wrong1499')).toBe(true);
+  });
 
   test('help lists the commands', async () => {
     const { code, stdout } = await run(['help']);
