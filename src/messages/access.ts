@@ -91,7 +91,7 @@ export function formatAccessDeniedHint(cluster: string, reasons: readonly Refusa
   }
   if (code === 'console-approval-disallowed') return 'Approve in chat, where your identity is verified.';
   if (code === 'outside-change-window') {
-    return 'Wait for the maintenance window, or ask a break-glass approver to approve with --break-glass "reason".';
+    return 'Wait for the maintenance window, or ask a break-glass approver to approve with --break-glass "reason". The repair of an outage can be exempted with changeWindow.exemptRepairs.';
   }
   return richText`Ask a user who has permission, or check the cluster with ${lxdCommand(`status ${cluster}`)}.`;
 }

@@ -48,7 +48,7 @@ function formatStalledUpgrade({ waiting, waitingFor, forMs }: StuckRefresh): str
 
 type AlertCircumstances = Pick<NotificationOfKind<'trouble'>, 'stuck' | 'isFlapping' | 'isWorse' | 'shared'>;
 
-const FLAPPING_NOTICE = `This is flapping: it has appeared ${FLAPPING_STARTS} times within an hour, and is not reported again until it has been steady for ${formatDuration(FLAPPING_HOLD_MS)}.`;
+const FLAPPING_NOTICE = `This is flapping: it has appeared ${FLAPPING_STARTS} times within an hour, and is not reported again for now, unless it lasts for ${formatDuration(FLAPPING_HOLD_MS)}.`;
 
 function formatAlertParts(
   { kind, finding, next, steps }: Alert,

@@ -145,11 +145,11 @@ describe('a scheduled run whose approval is no longer valid', () => {
     ]);
   });
 
-  test('ends an hour before its start time instead of posting the reminder', async () => {
+  test('says so in advance, and ends an hour before its start time instead of posting the reminder', async () => {
     const fixture = await createScheduledFixture();
     await fixture.restart({ checkApprovals: invalidApprovals }).start(RUN);
     expect(await waitForEnd(fixture)).toMatchObject({ state: 'stale', endedAt: STARTS_AT - HOUR });
-    expect(await listReminders(fixture)).toEqual([]);
+    expect(await listReminders(fixture)).toEqual([[expect.any(Number), expect.stringMatching(/will not start/)]]);
   });
 });
 

@@ -38,6 +38,7 @@ const NOTICE = z.object({
   occurrence: TIMESTAMP,
   extent: z.number().optional(),
   worse: z.object({ since: z.number(), extent: z.number() }).optional(),
+  firedAt: z.number().optional(),
   retold: z.array(z.number()).optional(),
   title: z.string().optional(),
   isLegacy: z.literal(true).optional(),

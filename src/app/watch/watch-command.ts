@@ -11,6 +11,7 @@ import {
   formatMuteCoversCluster,
   formatNotMonitored,
   formatOnlyMuteEnds,
+  formatReasonNeedsOption,
   formatWatchActionFirst,
   formatWatchNeedsCluster,
 } from '../../messages/answers/watch-input.ts';
@@ -20,7 +21,7 @@ import { replyWithProblem, refuse } from '../context/error-replies.ts';
 import { findRoleRefusal } from '../context/role-checks.ts';
 import type { CommandContext } from '../context/command-context.ts';
 import { findImpliedCluster, listLocalClusters, selectClusters } from '../context/cluster-lookup.ts';
-import type { ConfiguredNames } from '../parser/command-definition.ts';
+import { type ConfiguredNames, quoteIfNeeded } from '../parser/command-definition.ts';
 import { findClustersOf } from '../parser/member-arguments.ts';
 import {
   muteCluster,
@@ -82,6 +83,12 @@ export function validateWatch(
     return { code: 'bad-argument', text: formatWatchActionFirst(), next: buildNext(action, others) };
   if (act !== 'list' && parseTimeOrDuration(until, 0, 'next').ok)
     return { code: 'bad-argument', text: formatOnlyMuteEnds(), next: buildNext('mute', [until]) };
+  if (act === 'off' && cluster !== null && !names.clusters.includes(first))
+    return {
+      code: 'bad-argument',
+      text: formatReasonNeedsOption(),
+      next: buildNext('off', ['--reason', quoteIfNeeded(until)]),
+    };
   return { code: 'unknown-cluster', text: formatUnknownClusterBrief(until), next: unprefixedCommand('watch list') };
 }
 

@@ -14,6 +14,7 @@
  * | firing   | It has ended and returned unseen by monitoring          | pending  |                                    |
  * | resolved | It appears for the fourth time within its window        | flapping | `trouble` or `warning`, once       |
  * | flapping | It has stayed for the hold time                         | firing   | `trouble` or `warning`             |
+ * | flapping | It returns after an hour, in an acknowledged outage     | flapping | `trouble`                          |
  * | flapping | It has stayed away for the hold time                    | resolved |                                    |
  * | any      | Its problem is accepted                                 | none     |                                    |
  * | any      | Its problem is out of sight                             | the same |                                    |
@@ -109,7 +110,7 @@ export interface WatchConditions {
   /** The open incident must stay open, because a run is executing, or a paused run belongs to it. */
   readonly holdsIncident: boolean;
   /** The cluster's unresolved incident. */
-  readonly incident: Pick<TrackedIncident, 'state' | 'owned'> | null;
+  readonly incident: Pick<TrackedIncident, 'state' | 'severity' | 'owned'> | null;
 }
 
 export interface WatchDecision {
@@ -149,6 +150,7 @@ export function decideNotifications(
     problems,
     seesOffers: assessment.complete && assessment.anyServes && !conditions.awaitsRun,
     isAttended: conditions.incident !== null && conditions.incident.state !== 'mitigated',
+    isAcknowledgedOutage: conditions.incident?.state === 'acknowledged' && conditions.incident.severity !== 'minor',
   });
   const shown = new Set(present.map(toConditionKey));
   const earlier = new Map(before.notices.map((one) => [toConditionKey(one), one]));
@@ -233,7 +235,7 @@ function reportAlerts(state: WatchState, pass: Pass): WatchDecision {
     anyServes: assessment.anyServes,
   };
   return {
-    state: { ...fire(state, pending, titles), badSince: state.badSince ?? badSince },
+    state: { ...fire(state, pending, at, titles), badSince: state.badSince ?? badSince },
     notifications: [notification],
     again: false,
   };
@@ -270,10 +272,14 @@ function wasReportedLost({ kind, member }: Notice, before: WatchState): boolean 
 function fire(
   state: WatchState,
   notices: readonly Notice[],
+  at: number,
   titles?: ReadonlyMap<Notice, string | undefined>,
 ): WatchState {
   const due = new Set(notices);
-  return { ...state, notices: state.notices.map((one) => (due.has(one) ? fireNotice(one, titles?.get(one)) : one)) };
+  return {
+    ...state,
+    notices: state.notices.map((one) => (due.has(one) ? fireNotice(one, at, titles?.get(one)) : one)),
+  };
 }
 
 /** An outage is described by every alert about its member. */
@@ -391,7 +397,7 @@ function withWarnings(
   );
   const since = due.reduce((latest, one) => Math.max(latest, getStart(one)), 0);
   return {
-    state: fire(decision.state, due),
+    state: fire(decision.state, due, assessment.at),
     notifications: [
       ...decision.notifications,
       ...(warnings.length === 0 ? [] : [{ kind: 'warning', warnings, since } as const]),

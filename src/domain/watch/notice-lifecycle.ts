@@ -34,6 +34,8 @@ export interface NoticeInput {
   readonly seesOffers: boolean;
   /** The cluster has an incident that is neither mitigated nor resolved. */
   readonly isAttended: boolean;
+  /** That incident is major or critical, and an acknowledgment has stopped its reminders. */
+  readonly isAcknowledgedOutage: boolean;
 }
 
 /** Only `fireNotice` makes a notice fire. */
@@ -98,7 +100,8 @@ function expireTimes(notice: Notice, at: number): Notice {
   };
 }
 
-function markPresent(notice: Notice, occurrence: number | null, { at, isAttended }: NoticeInput): Notice {
+function markPresent(notice: Notice, occurrence: number | null, input: NoticeInput): Notice {
+  const { at, isAttended } = input;
   const { level, state, clearedAt, isFlapping } = notice;
   const hasReturned = occurrence !== null && notice.occurrence !== null && occurrence > notice.occurrence;
   if (clearedAt === null && !hasReturned) {
@@ -117,8 +120,15 @@ function markPresent(notice: Notice, occurrence: number | null, { at, isAttended
   const starts = isToldOnce(notice) ? [] : [...notice.starts, at].slice(-FLAPPING_STARTS);
   // People believe that it is over if a command or a run has seen it end, or if its incident has ended.
   const isRelapse = hasReturned && !isToldOnce(notice) && (clearedAt === null || (level === 'alert' && !isAttended));
-  const isNews = state === 'resolved' || (!isFlapping && (isRelapse || starts.length === FLAPPING_STARTS));
+  const isNews =
+    state === 'resolved' ||
+    (isFlapping ? hasFlappedTooLong(notice, input) : isRelapse || starts.length === FLAPPING_STARTS);
   return { ...notice, state: isNews ? 'pending' : state, since: at, occurrence, clearedAt: null, starts };
+}
+
+/** One acknowledgment must not silence an outage that keeps returning, and may last longer each time. */
+function hasFlappedTooLong({ level, firedAt = 0 }: Notice, { at, isAcknowledgedOutage }: NoticeInput): boolean {
+  return level === 'alert' && isAcknowledgedOutage && Math.abs(at - firedAt) >= FLAPPING.alert.windowMs;
 }
 
 /** A problem that keeps getting worse is reported again at most this often. */
@@ -155,11 +165,12 @@ export function isFlappingNow({ starts }: Notice): boolean {
   return starts.length >= FLAPPING_STARTS;
 }
 
-export function fireNotice(notice: Notice, title?: string): Notice {
+export function fireNotice(notice: Notice, at: number, title?: string): Notice {
   const { worse, extent, retold = [] } = notice;
   return {
     ...notice,
     state: 'firing',
+    firedAt: at,
     isFlapping: isFlappingNow(notice),
     title,
     extent: worse?.extent ?? extent,

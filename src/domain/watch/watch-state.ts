@@ -25,6 +25,8 @@ export interface Notice extends Condition {
   /** When it has appeared lately. */
   readonly starts: readonly number[];
   readonly isFlapping: boolean;
+  /** When it was last reported. Absent if that was by Lockstep 0.6.0 or earlier. */
+  readonly firedAt?: number | undefined;
   /** The least extent of its problem since it was last reported. */
   readonly extent?: number | undefined;
   /** Set while a firing notice waits to be reported again, because its problem has reached this extent. */

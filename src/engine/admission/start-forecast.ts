@@ -2,20 +2,25 @@
  * Tells people in advance that a scheduled run would not start, while there is still time to act. It makes the checks
  * of the start, but takes no lock and ends no run: the run is decided at its start.
  */
+import type { ClusterName } from '../../domain/common/ids.ts';
 import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
 import { findStartBlock, isRunInProgress, type Run } from '../../domain/run/run.ts';
 import { DAY_MS, MINUTE_MS } from '../../domain/time/units.ts';
 import { isLasting } from '../../planner/rollout.ts';
+import type { Store } from '../../ports/store.ts';
 import { reprobeForPlan } from '../reprobe.ts';
 import type { RunContext } from '../run-context.ts';
 import { checkStart } from './permission.ts';
 import { findDifference } from './plan-check.ts';
 import { checkRollout, findFirstCluster } from './rollout.ts';
 
-/** The time between two checks. An obstacle that may pass is reported once it has lasted this long. */
+/** The time between two checks, unless Lockstep learns of a change. */
 const CHECK_INTERVAL_MS = 15 * MINUTE_MS;
+/** An obstacle that may pass is reported after that interval, or after this share of the time until the start. */
+const CONFIRMATION_SHARE = 1 / 4;
 /** A new upgrade or incident is among this many of a cluster's newest. */
 const NEWEST = 3;
+const CHANGE_KINDS = ['finding-appeared', 'finding-cleared', 'revision-changed'] as const;
 
 type Forecast =
   | { readonly kind: 'possible' }
@@ -25,36 +30,49 @@ type Forecast =
 
 /** Returns a function to call about once a minute while the run waits. It probes only when a check is due. */
 export function createForecaster(): (context: RunContext, run: Run) => Promise<void> {
-  let checkedAt: number | null = null;
-  let checkedHistory = '';
-  let blockedSince: number | null = null;
+  let dueAt: number | null = null;
+  let checkedHistory: string | null = null;
+  let confirmAt: number | null = null;
   return async (context, run) => {
-    const now = context.deps.clock.monotonicMs();
-    checkedAt ??= now;
-    const history = await summarizeFirstCluster(context, run);
-    if (history === checkedHistory && now - checkedAt < CHECK_INTERVAL_MS) return;
-    checkedAt = now;
+    const { clock } = context.deps;
+    const now = clock.monotonicMs();
+    const history = await summarizeHistory(context, run);
+    // The request has only just probed the cluster, but nobody has checked the rollout since its card was made.
+    if (findFirstCluster(context, run) === undefined) checkedHistory ??= history;
+    dueAt ??= now + CHECK_INTERVAL_MS;
+    if (history === checkedHistory && now < dueAt) return;
     checkedHistory = history;
+    dueAt = now + CHECK_INTERVAL_MS;
 
     const forecast = await forecastStart(context, run);
-    blockedSince = forecast.kind === 'blocked' ? (blockedSince ?? now) : null;
-    if (context.draining.aborted || forecast.kind === 'unknown') return;
-    if (forecast.kind === 'possible') return reportPossible(context, run);
-    if (forecast.isLasting || now - (blockedSince ?? now) >= CHECK_INTERVAL_MS)
-      await reportBlocked(context, run, forecast);
+    if (context.draining.aborted) return;
+    if (forecast.kind !== 'blocked') {
+      confirmAt = null;
+      return forecast.kind === 'possible' ? reportPossible(context, run) : undefined;
+    }
+    const remainingMs = (run.plan.startsAt ?? 0) - clock.nowMs();
+    confirmAt ??= now + Math.min(CHECK_INTERVAL_MS, remainingMs * CONFIRMATION_SHARE);
+    if (forecast.isLasting || now >= confirmAt) await reportBlocked(context, run, forecast);
+    else dueAt = confirmAt;
   };
 }
 
-/** Returns a text that changes with the runs and incidents of the cluster that the run follows. */
-async function summarizeFirstCluster(context: RunContext, run: Run): Promise<string> {
-  const cluster = findFirstCluster(context, run);
-  if (cluster === undefined) return '';
-  const runs = await context.deps.store.listRuns({ cluster, limit: NEWEST });
-  const incidents = await context.deps.store.listIncidents({ cluster, limit: NEWEST });
-  return JSON.stringify([
+/** Returns a text that changes when something has happened on the run's cluster, or on the one that it follows. */
+async function summarizeHistory(context: RunContext, run: Run): Promise<string> {
+  const first = findFirstCluster(context, run);
+  const clusters = first === undefined ? [run.cluster] : [run.cluster, first];
+  return JSON.stringify(await Promise.all(clusters.map((cluster) => summarizeCluster(context.deps.store, cluster))));
+}
+
+async function summarizeCluster(store: Store, cluster: ClusterName): Promise<readonly unknown[]> {
+  const runs = await store.listRuns({ cluster, limit: NEWEST });
+  const incidents = await store.listIncidents({ cluster, limit: NEWEST });
+  const changes = await Promise.all(CHANGE_KINDS.map((kind) => store.listTimeline({ cluster, kind, limit: 1 })));
+  return [
     runs.map(({ id, state }) => [id, state]),
     incidents.map(({ id, severity, resolved }) => [id, severity, resolved === null]),
-  ]);
+    changes.flat().map(({ sequence }) => sequence),
+  ];
 }
 
 async function forecastStart(context: RunContext, run: Run): Promise<Forecast> {

@@ -14,6 +14,10 @@ export function formatOnlyMuteEnds(): string {
   return 'Nothing was run, because the time would have no effect. Only "watch mute" ends at a given time.';
 }
 
+export function formatReasonNeedsOption(): string {
+  return 'Nothing was run. "watch off" takes one cluster, and a reason needs --reason before it.';
+}
+
 export function formatNotMonitored(cluster: string): string {
   return `Monitoring is off for ${cluster}. To turn it on, type "watch on ${cluster}".`;
 }

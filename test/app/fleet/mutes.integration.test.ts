@@ -66,3 +66,10 @@ test.for([
   expect(/muted prod until .*?(?: \(“(.*)”\))?\.$/m.exec(text)?.[1] ?? null).toBe(reason);
   expect(text.includes('muted')).toBe(reason !== null);
 });
+
+test('the reason of "watch off" without its option is refused with the line to type', async () => {
+  const team = await startTeam('prod');
+  expect(await team.type('Ada', 'watch off prod being moved')).toMatchObject([
+    saying(/watch off prod --reason "being moved"/),
+  ]);
+});

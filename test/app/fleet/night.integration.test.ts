@@ -66,6 +66,24 @@ describe('after an acknowledgment', () => {
     ]);
   });
 
+  test('a quorum that keeps getting lost calls again every hour', async () => {
+    const { team } = await loseHost();
+    const { prod } = team.sites;
+    async function loseQuorum(minutes: number): Promise<void> {
+      injectFault(prod, prod.member('m3'), 'crash');
+      await team.watch(minutes);
+      repairHost(prod, prod.member('m3'));
+      await team.watch(3);
+    }
+    for (let count = 0; count < 4; count += 1) await loseQuorum(3);
+    await team.type('Ada', 'incident ack');
+    const from = team.messages.length;
+    for (let count = 0; count < 4; count += 1) await loseQuorum(10);
+    expect(listCalls(team.messages.slice(from))).toEqual([]);
+    for (let count = 0; count < 3; count += 1) await loseQuorum(10);
+    expect(listCalls(team.messages.slice(from))).toMatchObject([saying(/flapping/), saying(/not been acknowledged/)]);
+  });
+
   test('a severity that a person raises needs no new acknowledgment', async () => {
     const { team } = await loseHost();
     await team.type('Ada', 'incident severity critical');

@@ -134,16 +134,24 @@ test('an obstacle that may pass is reported once it has lasted, and so is its en
   const card = team.messages.findLast(({ text }) => text.includes('upgrade approved'));
   const listForecasts = (messages) => messages.filter(({ thread }) => thread === card.id);
   setInstanceState(team.sites.staging, 'web1', 'killed');
-  expect(listForecasts(await team.watch(20))).toEqual([]);
-  expect(listForecasts(await team.watch(15))).toMatchObject([saying(/will not start.*web1/s, TO_REQUESTER)]);
+  expect(listForecasts(await team.watch(14))).toEqual([]);
+  expect(listForecasts(await team.watch(5))).toMatchObject([saying(/will not start.*web1/s, TO_REQUESTER)]);
   expect(card).toMatchObject(saying(/held back.*web1/s, { tone: 'warning' }));
 
   team.restart();
-  expect(listForecasts(await team.watch(35))).toEqual([]);
+  expect(listForecasts(await team.watch(50))).toEqual([]);
   await team.type('Ada', 'watch accept staging instance-down --reason retired');
   expect(listForecasts(await team.watch(16))[0]).toMatchObject(saying(/can start .* after all/, { mentions: [] }));
   await team.watch(30);
   expect((await listResults(team)).at(-1)).toBe('prod upgrade succeeded');
+});
+
+test('shortly before the start, an obstacle is reported sooner', async () => {
+  const team = await start({ upgradeAfter: 'staging' });
+  await upgradeStaging(team);
+  await scheduleProd(team, 'in 20m');
+  setInstanceState(team.sites.staging, 'web1', 'killed');
+  expect(listCalls(await team.watch(9))).toMatchObject([saying(/will not start.*web1/s, TO_REQUESTER)]);
 });
 
 test('a scheduled run says in advance that its own cluster has changed', async () => {

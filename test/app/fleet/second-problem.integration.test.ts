@@ -80,7 +80,7 @@ test("a user's incident about something else is left to users", async () => {
   expect(await team.listIncidents()).toMatchObject([{ state: 'open' }]);
 });
 
-test.for(['recover prod', 'incident open prod'])('"%s" takes over an outage that was dismissed', async (line) => {
+test.for(['recover prod', 'incident reopen prod'])('"%s" takes over an outage that was dismissed', async (line) => {
   const team = await startTeam('prod');
   const { prod } = team.sites;
   injectFault(prod, prod.member('m3'), 'crash');
@@ -126,7 +126,8 @@ test.for(['prod', 'ci'])('a cut of the link gets its own card, and leaves that o
   team.setLink('down');
   const shared = (await team.watch()).find(({ thread }) => thread === null);
   expect([own, shared]).toMatchObject([saying(/m3 is down/), saying(/are unreachable/)]);
-  await team.press('Ada', shared, 'Resolve', 'only our VPN');
+  await team.type('Ada', 'incident resolve only our VPN', shared.id);
+  expect(await team.store.listIncidents({ states: ['resolved'] })).toHaveLength(1);
   expect(await team.store.findOpenIncident(name)).not.toBeNull();
 });
 

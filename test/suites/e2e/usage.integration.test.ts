@@ -41,7 +41,7 @@ describe('the CLI', () => {
     const path = join(home.path, 'many-errors.yaml');
     const clusters = Array.from({ length: 1500 }, (_, index) => `  c${index}: {members: [m1], wrong${index}: 1}\n`);
     writeFileSync(path, `clusters:\n${clusters.join('')}`);
-    const { stderr } = await run(['status', '--config', path]);
+    const { stderr } = await run(['members', '--config', path]);
     expect(stderr.length).toBeGreaterThan(256 * 1024);
     expect(stderr.includes('wrong1499')).toBe(true);
   });
