@@ -20,7 +20,7 @@ const CHECK_INTERVAL_MS = 15 * MINUTE_MS;
 const CONFIRMATION_SHARE = 1 / 4;
 /** A new upgrade or incident is among this many of a cluster's newest. */
 const NEWEST = 3;
-const CHANGE_KINDS = ['finding-appeared', 'finding-cleared', 'revision-changed'] as const;
+const CHANGE_KINDS = ['finding-cleared', 'finding-appeared', 'revision-changed'] as const;
 
 type Forecast =
   | { readonly kind: 'possible' }
