@@ -4,7 +4,7 @@ import { defineCommand, option, requiredArgument } from '../src/app/parser/comma
 import { recover as draftRecovery, recoverQuorum } from '../src/app/run/recover.ts';
 import { WINDOW_KEYWORD } from '../src/app/run/start-time.ts';
 import { upgrade } from '../src/app/upgrade/upgrade-command.ts';
-import { STRATEGIES } from '../src/domain/enums/strategy-names.ts';
+import { STRATEGIES } from '../src/domain/common/strategy-names.ts';
 import { validateRecover } from '../src/app/run/unused-options.ts';
 import { includesCluster } from '../src/app/context/place.ts';
 

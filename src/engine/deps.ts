@@ -1,7 +1,7 @@
 /** Types for the dependencies that the composition root passes to the engine. */
 import type { IncidentVerdict } from '../domain/incident/incident-record.ts';
 import type { ClusterName, RunId } from '../domain/common/ids.ts';
-import type { StepNote } from '../domain/message-params/run-details.ts';
+import type { StepNote } from '../domain/timeline/run-details.ts';
 import type { ClusterConfig } from '../domain/observation/cluster-config.ts';
 import type { ClusterObservation } from '../domain/observation/observation.ts';
 import type { ReleaseTable } from '../domain/observation/release.ts';
@@ -16,7 +16,7 @@ import type { LeaseClient } from './lease/client.ts';
 import type { MaintenanceReader } from '../probe/maintenance-reader.ts';
 import type { RaftLogReader } from '../probe/raft-log-reader.ts';
 import type { ProbeResult } from '../planner/inconclusive.ts';
-import type { Triage } from '../domain/diagnosis/types.ts';
+import type { Triage } from '../domain/remediation/triage.ts';
 
 /** The interpreted result of a step. */
 export interface StepVerdict {

@@ -5,7 +5,7 @@
 import type { MemberName } from '../domain/common/ids.ts';
 import type { StateObservation } from '../domain/run/state-observation.ts';
 import type { Run, RunState } from '../domain/run/run.ts';
-import type { RunEvent } from '../domain/message-params/event-payloads.ts';
+import type { RunEvent } from '../domain/timeline/event-payloads.ts';
 import type { NewTimelineEntry, TimelineKind } from '../domain/timeline/timeline.ts';
 import type { StateChange, RolledBackRun } from '../ports/store.ts';
 import { formatRunEvents } from '../messages/runs/run.ts';

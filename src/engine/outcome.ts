@@ -3,7 +3,7 @@
  * outcome.
  */
 import type { Run, StepRecord } from '../domain/run/run.ts';
-import type { RunEvent } from '../domain/message-params/event-payloads.ts';
+import type { RunEvent } from '../domain/timeline/event-payloads.ts';
 import { findStepType } from '../domain/plan/step-type.ts';
 import { STEP_TYPES } from '../lxd/steps.ts';
 import { formatStepTitle } from '../messages/plans/stages.ts';
@@ -14,7 +14,7 @@ import { hasSentChange } from '../domain/run/admission.ts';
 import type { LeaseLost, LeaseRefused } from './lease/client.ts';
 import { isFault } from './completion/remaining-findings.ts';
 import type { Finding } from '../domain/finding/finding.ts';
-import { buildNextCommand } from '../domain/finding/remediation.ts';
+import { buildNextCommand } from '../domain/remediation/next-command.ts';
 import type { Plan } from '../domain/plan/plan.ts';
 import { formatFindingTitle } from '../messages/findings/index.ts';
 import { formatVerificationFailure, REPAIR_BEFORE_RESUME } from '../messages/runs/verification.ts';

@@ -1,5 +1,5 @@
 /** Recognizes the responses with which a member refuses a request before running any of it. */
-import type { Rejection } from '../domain/message-params/run-details.ts';
+import type { Rejection } from '../domain/timeline/run-details.ts';
 import type { ClusterConfig } from '../domain/observation/cluster-config.ts';
 import { PROGRAM_NAME } from '../lxd/call.ts';
 import { decodeText } from '../lxd/parse/bytes.ts';

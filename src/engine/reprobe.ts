@@ -1,11 +1,11 @@
 /** Probes and diagnoses the cluster for the engine, and builds the planner input from the result. */
-import type { Triage } from '../domain/diagnosis/types.ts';
+import type { Triage } from '../domain/remediation/triage.ts';
 import type { ClusterObservation } from '../domain/observation/observation.ts';
 import type { PlanInput } from '../planner/index.ts';
 import { diagnose } from '../planner/triage.ts';
 import type { Run } from '../domain/run/run.ts';
 import type { RunContext } from './run-context.ts';
-import { isStrategy } from '../domain/enums/strategy-names.ts';
+import { isStrategy } from '../domain/common/strategy-names.ts';
 import type { MaintenanceObservation } from '../domain/observation/maintenance-facts.ts';
 import type { RaftLogObservation } from '../domain/observation/raft-log.ts';
 import { getRules } from '../procedures/index.ts';

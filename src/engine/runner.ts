@@ -5,7 +5,7 @@
  */
 import { withoutMembers } from '../procedures/shared/stale-entries.ts';
 import type { RunId } from '../domain/common/ids.ts';
-import type { RunEvent } from '../domain/message-params/event-payloads.ts';
+import type { RunEvent } from '../domain/timeline/event-payloads.ts';
 import type { ResumeRequest } from '../domain/run/manual-override.ts';
 import { isEnded, type Run } from '../domain/run/run.ts';
 import { formatDatabaseRecovered, formatDatabaseBlocked } from '../messages/runs/database-writes.ts';

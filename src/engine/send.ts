@@ -4,8 +4,8 @@
  * sent.
  */
 import { assertNever } from '../domain/common/assert-never.ts';
-import type { RunEvent } from '../domain/message-params/event-payloads.ts';
-import type { StepNote } from '../domain/message-params/run-details.ts';
+import type { RunEvent } from '../domain/timeline/event-payloads.ts';
+import type { StepNote } from '../domain/timeline/run-details.ts';
 import { extendTimeout } from '../domain/observation/cluster-config.ts';
 import type { ExecPayload, MemberCall } from '../domain/plan/member-call.ts';
 import { findStepType, type StepParamsOf } from '../domain/plan/step-type.ts';

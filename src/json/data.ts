@@ -4,16 +4,17 @@
  * that it costs nothing at startup.
  */
 import { z } from 'zod';
-import { CHECK_IDS } from '../domain/enums/check-ids.ts';
-import { NEEDS, REMEDIATION_ACTIONS } from '../domain/enums/remediation-actions.ts';
-import { REFUSAL_CODES } from '../domain/enums/refusal-codes.ts';
-import { RUN_TYPES } from '../domain/enums/operation-names.ts';
-import { STRATEGIES } from '../domain/enums/strategy-names.ts';
+import { CHECK_IDS } from '../domain/finding/check-ids.ts';
+import { NEEDS, REMEDIATION_ACTIONS } from '../domain/remediation/remediation-actions.ts';
+import { REFUSAL_CODES } from '../domain/finding/refusal-codes.ts';
+import { RUN_TYPES } from '../domain/common/operation-names.ts';
+import { STRATEGIES } from '../domain/common/strategy-names.ts';
 import { PROBLEM_CODES } from '../domain/common/problem.ts';
 import { FINDING_KINDS } from '../domain/finding/finding-kinds.ts';
 import { INCIDENT_ORIGINS, INCIDENT_SEVERITIES, INCIDENT_STATES } from '../domain/incident/incident.ts';
 import { RUN_STATES, STEP_STATES } from '../domain/run/run.ts';
-import { MEMBER_STATES, TIMELINE_KINDS } from '../domain/timeline/timeline.ts';
+import { TIMELINE_KINDS } from '../domain/timeline/timeline.ts';
+import { MEMBER_STATES } from '../domain/cluster/member-state.ts';
 
 export const text = z.string().min(1);
 export const timestamp = z

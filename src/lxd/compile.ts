@@ -1,5 +1,5 @@
 /** Compiles plan steps into calls of the member program (`member/steps`). */
-import type { StepParams } from '../domain/enums/step-kinds.ts';
+import type { StepParams } from '../domain/plan/step-kinds.ts';
 import type { MemberCall } from '../domain/plan/member-call.ts';
 import type { Plan } from '../domain/plan/plan.ts';
 import type { CompiledStep, PlanStep } from '../domain/plan/step.ts';

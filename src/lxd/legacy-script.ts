@@ -2,7 +2,7 @@
  * Runs that Lockstep 0.1 stored hold a shell script per step instead of a call. Such a script does not check the
  * member's lock itself, so it is sent behind this equivalent of `require_lock` in `member/core/request.sh`.
  */
-import type { StepKind } from '../domain/enums/step-kinds.ts';
+import type { StepKind } from '../domain/plan/step-kinds.ts';
 import { formatLockOwner, type LockOwner } from './lock.ts';
 
 /** Returns a script that runs `script` only if `owner` holds the member's lock, and otherwise refuses the step. */

@@ -1,6 +1,6 @@
 /** Builds the calls that acquire, release and read the lock on a member (`member/lib/lock-file.sh`). */
 import { RUN_ID_PATTERN, type RunId } from '../domain/common/ids.ts';
-import { RUN_TYPES, type RunType } from '../domain/enums/operation-names.ts';
+import { RUN_TYPES, type RunType } from '../domain/common/operation-names.ts';
 import type { MemberCall } from '../domain/plan/member-call.ts';
 import { buildCall, type CallArguments, formatBoundedInt, formatPersonWord } from './call.ts';
 

@@ -2,7 +2,7 @@
  * The SQL of the steps that correct LXD's nodes table. A member receives only numbers and builds the statements itself
  * (`member/lib/nodes-update.sh`). This file validates those numbers, and builds the same statements for display.
  */
-import type { PatchParams, StepParams } from '../domain/enums/step-kinds.ts';
+import type { PatchParams, StepParams } from '../domain/plan/step-kinds.ts';
 import { formatBoundedInt } from './call.ts';
 
 /** The validated numbers of one UPDATE statement. Lists are separated by commas. */

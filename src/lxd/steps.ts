@@ -3,7 +3,7 @@
  * postcondition check are in `member/steps`.
  */
 import { requireRunId, type RunId } from '../domain/common/ids.ts';
-import type { StepKind, StepParams } from '../domain/enums/step-kinds.ts';
+import type { StepKind, StepParams } from '../domain/plan/step-kinds.ts';
 import { findStepType, type StepMemberInfo, type StepParamsOf, type StepTraits } from '../domain/plan/step-type.ts';
 import type { PlanStep } from '../domain/plan/step.ts';
 import { type CallArguments, formatBoundedInt, formatPersonWord, formatWaitSeconds } from './call.ts';

@@ -6,9 +6,9 @@ import type {
   AccessDenialParams,
   ApprovalCountParams,
   InvalidApprovalParams,
-} from '../domain/message-params/access.ts';
+} from '../domain/timeline/access-params.ts';
 import type { ChangeWindow } from '../domain/observation/cluster-config.ts';
-import type { RefusalReason } from '../domain/plan/refusal.ts';
+import type { RefusalReason } from '../domain/remediation/refusal.ts';
 import type { AccessReason } from '../domain/policy/policy.ts';
 import { joinSentences } from '../text/grammar.ts';
 

@@ -1,7 +1,7 @@
 /** Names the open run, and says what to do about it. */
 import { type RichText, lxdCommand, richText } from '../domain/common/rich-text.ts';
-import { isOperation } from '../domain/enums/operation-names.ts';
-import type { ActiveRun } from '../domain/message-params/actions.ts';
+import { isOperation } from '../domain/common/operation-names.ts';
+import type { ActiveRun } from '../domain/plan/actions.ts';
 import { formatScheduledTime } from '../text/time.ts';
 
 export function formatRunName({ id, strategy, isDowngrade }: ActiveRun): string {

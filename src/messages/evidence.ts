@@ -1,7 +1,7 @@
 /** Formats the evidence lines of a finding: what the probe read, and from which source. */
 import { formatLockHolders } from './lock-holders.ts';
 import type { Evidence } from '../domain/finding/finding.ts';
-import type { EvidenceParams, EvidenceParamsByKind } from '../domain/message-params/evidence.ts';
+import type { EvidenceParams, EvidenceParamsByKind } from '../domain/finding/evidence.ts';
 import { formatClockDistance } from './findings/host.ts';
 import { formatSeconds } from '../text/time.ts';
 import { formatMebibytes, inflect } from '../text/grammar.ts';

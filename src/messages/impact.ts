@@ -4,12 +4,7 @@ import { listDowntimes, summarizeDowntimes, type InstanceDowntime } from '../dom
 import { readAchievedProcedure } from '../domain/run/instance-outcome.ts';
 import type { Run } from '../domain/run/run.ts';
 import { getMessages } from '../procedures/index.ts';
-import {
-  IMPACT_GROUPS,
-  type ImpactGroup,
-  type InstanceGroup,
-  type InstanceImpact,
-} from '../domain/message-params/impact.ts';
+import { IMPACT_GROUPS, type ImpactGroup, type InstanceGroup, type InstanceImpact } from '../domain/cluster/impact.ts';
 import { inflect, joinSentences, listAll, listTruncated, formatReported } from '../text/grammar.ts';
 
 const MAX_NAMES = 4;

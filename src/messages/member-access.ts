@@ -1,7 +1,7 @@
 /** Text about access modes, `lockstep-member` and its policy file, shared by findings, refusals and `doctor`. */
 import { assertNever } from '../domain/common/assert-never.ts';
-import type { StepGroup } from '../domain/enums/step-groups.ts';
-import type { AccessProblem } from '../domain/message-params/member-access.ts';
+import type { StepGroup } from '../domain/plan/step-groups.ts';
+import type { AccessProblem } from '../domain/plan/member-access.ts';
 import type { Packaging } from '../domain/observation/packaging.ts';
 import { inflect, listAll, listTruncated, quoteOutput } from '../text/grammar.ts';
 import { formatProgramUpdate, formatReloadCommand } from '../text/shell-commands.ts';

@@ -1,6 +1,6 @@
 /** Explains, in one sentence, why an approved plan no longer matches the cluster. */
 import { assertNever } from '../domain/common/assert-never.ts';
-import type { PlanChangeParams, StepMismatchParams } from '../domain/message-params/run-details.ts';
+import type { PlanChangeParams, StepMismatchParams } from '../domain/timeline/run-details.ts';
 import { formatFactChange } from './plans/facts.ts';
 import { formatRefusalReason } from './refusals/index.ts';
 import { formatStepTypeTitle } from '../procedures/shared/step-messages.ts';

@@ -1,6 +1,7 @@
 /** Turns the planner's result (a plan or a refusal, with alternatives) into display text. */
 import { formatAdvice } from './remediation-steps.ts';
-import type { Alternative, PlanResult } from '../domain/plan/plan.ts';
+import type { Alternative } from '../domain/plan/plan.ts';
+import type { PlanResult } from '../domain/remediation/plan-result.ts';
 import type { PlannerResult, StrategyOption } from '../planner/planner-result.ts';
 import { formatRefusalReason } from './refusals/index.ts';
 import { STRATEGY_MESSAGES } from '../procedures/recover/messages.ts';

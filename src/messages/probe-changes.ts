@@ -1,8 +1,8 @@
 /** Timeline entries for what changed between one probe and the next. */
-import type { InstanceImpact } from '../domain/message-params/impact.ts';
+import type { InstanceImpact } from '../domain/cluster/impact.ts';
 import { formatImpact } from './impact.ts';
 import { formatDuration } from '../text/time.ts';
-import type { MemberState } from '../domain/timeline/timeline.ts';
+import type { MemberState } from '../domain/cluster/member-state.ts';
 import { listTruncated, formatReported } from '../text/grammar.ts';
 import { getProblemTraits } from '../domain/finding/problem-traits.ts';
 import type { ProblemId } from '../domain/observation/known-problems.ts';

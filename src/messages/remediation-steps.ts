@@ -1,9 +1,9 @@
 /** Formats remediation steps: their titles, their commands, and a whole step as running text. */
 import { type RichText, richText, unprefixedCommand } from '../domain/common/rich-text.ts';
-import type { Need, RemediationAction } from '../domain/enums/remediation-actions.ts';
-import type { Advice, Choice, NeedResult, RemediationStep } from '../domain/finding/remediation-step.ts';
-import { formatNextCommand } from '../domain/finding/remediation.ts';
-import type { ManualStep, MemberCommand } from '../domain/message-params/shell-command.ts';
+import type { Need, RemediationAction } from '../domain/remediation/remediation-actions.ts';
+import type { Advice, Choice, NeedResult, RemediationStep } from '../domain/remediation/remediation-step.ts';
+import { formatNextCommand } from '../domain/remediation/next-command.ts';
+import type { ManualStep, MemberCommand } from '../domain/remediation/shell-command.ts';
 import type { Packaging } from '../domain/observation/packaging.ts';
 import {
   formatReported,

@@ -1,7 +1,7 @@
 /** Text about an upgrade that follows another cluster's. */
 import { assertNever } from '../domain/common/assert-never.ts';
 import type { Incident } from '../domain/incident/incident.ts';
-import type { RolloutObstacle } from '../domain/message-params/event-payloads.ts';
+import type { RolloutObstacle } from '../domain/timeline/event-payloads.ts';
 import { inflect, joinSentences, listAll, listTruncated, shortVersion } from '../text/grammar.ts';
 import { formatMinutes } from '../text/time.ts';
 

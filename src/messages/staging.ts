@@ -3,7 +3,7 @@ import { formatProgramUpdate } from '../text/shell-commands.ts';
 import type { MemberName } from '../domain/common/ids.ts';
 import type { Packaging } from '../domain/observation/packaging.ts';
 import type { StagingStatus } from '../domain/observation/snap-updates.ts';
-import type { RefusalReason } from '../domain/plan/refusal.ts';
+import type { RefusalReason } from '../domain/remediation/refusal.ts';
 import { type RichText, lxdCommand, richText } from '../domain/common/rich-text.ts';
 import { listAll } from '../text/grammar.ts';
 import { POLICY_PATH } from './member-access.ts';

@@ -1,9 +1,9 @@
 /** Monitoring's alerts, warnings and reminders. */
-import { findLastCommand } from '../domain/finding/remediation-step.ts';
+import { findLastCommand } from '../domain/remediation/remediation-step.ts';
 import { assertNever } from '../domain/common/assert-never.ts';
 import type { Problem } from '../domain/common/problem.ts';
 import { richTextToString } from '../domain/common/rich-text.ts';
-import type { WatchEvent } from '../domain/message-params/event-payloads.ts';
+import type { WatchEvent } from '../domain/timeline/event-payloads.ts';
 import type { Alert } from '../domain/watch/assessment.ts';
 import type { StuckRefresh, WatchNotification } from '../domain/watch/decide.ts';
 import { formatFindingCause, formatFindingTitle, formatPlainFindingTitle } from './findings/index.ts';
@@ -27,7 +27,7 @@ import { formatFixed } from './report/problems.ts';
 import { runNoun } from './cards/values.ts';
 import type { ProblemRow } from '../domain/incident/problem-rows.ts';
 import type { Incident } from '../domain/incident/incident.ts';
-import type { InstanceImpact } from '../domain/message-params/impact.ts';
+import type { InstanceImpact } from '../domain/cluster/impact.ts';
 import { isNote } from '../domain/finding/checks.ts';
 import { SHARED_OUTAGE } from './shared-outage.ts';
 

@@ -2,11 +2,11 @@
  * Applies the cluster's access mode to the planner's decisions. Access never influences which strategy is selected: if
  * the members do not allow the safest one, the request is refused and does not fall back to a more disruptive one.
  */
-import type { RefusalCode } from '../domain/enums/refusal-codes.ts';
-import type { Advice } from '../domain/finding/remediation-step.ts';
-import type { NextCommand } from '../domain/message-params/actions.ts';
-import type { AccessProblem } from '../domain/message-params/member-access.ts';
-import type { ProcedureRequest } from '../domain/message-params/operations.ts';
+import type { RefusalCode } from '../domain/finding/refusal-codes.ts';
+import type { Advice } from '../domain/remediation/remediation-step.ts';
+import type { NextCommand } from '../domain/plan/actions.ts';
+import type { AccessProblem } from '../domain/plan/member-access.ts';
+import type { ProcedureRequest } from '../domain/plan/operations/requests.ts';
 import {
   type ClusterAccess,
   findAccessProblems,

@@ -1,6 +1,6 @@
 /** Builds the plan of any procedure from its rules. */
 import type { MemberName } from '../domain/common/ids.ts';
-import type { StepParams } from '../domain/enums/step-kinds.ts';
+import type { StepParams } from '../domain/plan/step-kinds.ts';
 import type { Baseline } from '../domain/plan/baseline.ts';
 import type { Plan } from '../domain/plan/plan.ts';
 import type { StepTraits, StepTraitsByKind } from '../domain/plan/step-type.ts';
@@ -16,10 +16,10 @@ import { predictShutdownWait } from '../procedures/shared/shutdown.ts';
 import type { StageDraft } from '../procedures/shared/stage-drafts.ts';
 import { captureLxcfs } from '../domain/verification/lxcfs.ts';
 import type { PlanEffects } from '../domain/plan/effects.ts';
-import type { ProcedureRequest } from '../domain/message-params/operations.ts';
+import type { ProcedureRequest } from '../domain/plan/operations/requests.ts';
 import { collectFactsOf } from '../domain/plan/plan-facts.ts';
 import { getRules } from '../procedures/index.ts';
-import { isOperation } from '../domain/enums/operation-names.ts';
+import { isOperation } from '../domain/common/operation-names.ts';
 import { predictAutostarts } from './autostart.ts';
 import { withCurrentSchema } from '../procedures/shared/targets.ts';
 import { storePackaging } from '../domain/observation/packaging.ts';

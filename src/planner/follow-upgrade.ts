@@ -6,7 +6,7 @@ import { getStoredFacts } from '../domain/plan/plan-facts.ts';
 import type { Run } from '../domain/run/run.ts';
 import type { Baseline } from '../domain/plan/baseline.ts';
 import type { PlanStep } from '../domain/plan/step.ts';
-import type { PlanFact } from '../domain/message-params/plan.ts';
+import type { PlanFact } from '../domain/plan/plan-params.ts';
 import type { Plan } from '../domain/plan/plan.ts';
 
 /** The facts that an upgrade changes, and whose new values its plan does not have. */

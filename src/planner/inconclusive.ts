@@ -3,7 +3,7 @@
  * timeouts, and crash-looping members are often caught between two states. The result only triggers another probe: an
  * inconclusive probe never permits a change.
  */
-import type { RefusalCode } from '../domain/enums/refusal-codes.ts';
+import type { RefusalCode } from '../domain/finding/refusal-codes.ts';
 import { APPLICATION_ERRORS } from '../domain/diagnosis/facts/dial-errors.ts';
 import { isWrapperError, findNewestFatal, WAITING_FOR_LEADER } from '../domain/diagnosis/facts/log-analysis.ts';
 import type { Diagnosis } from '../domain/diagnosis/types.ts';

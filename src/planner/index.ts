@@ -3,10 +3,10 @@
  * The rules are defined by each strategy. An explicitly requested strategy is either planned or refused, never replaced
  * by another.
  */
-import type { Strategy } from '../domain/enums/strategy-names.ts';
-import { buildNextCommand } from '../domain/finding/remediation.ts';
-import type { NextCommand } from '../domain/message-params/actions.ts';
-import type { AccessProblem } from '../domain/message-params/member-access.ts';
+import type { Strategy } from '../domain/common/strategy-names.ts';
+import { buildNextCommand } from '../domain/remediation/next-command.ts';
+import type { NextCommand } from '../domain/plan/actions.ts';
+import type { AccessProblem } from '../domain/plan/member-access.ts';
 import type { StepTraitsByKind } from '../domain/plan/step-type.ts';
 import { buildPlannerContext, type PlannerContext } from '../procedures/shared/planner-context.ts';
 import { notApplicable, type Reason } from '../procedures/shared/reasons.ts';
@@ -21,7 +21,7 @@ import {
   listAlternatives,
 } from './select-strategy.ts';
 import { buildPlan } from './build-plan.ts';
-import { buildRequest } from '../domain/message-params/operations.ts';
+import { buildRequest } from '../domain/plan/operations/requests.ts';
 import { getRules } from '../procedures/index.ts';
 import { getPackaging, storePackaging } from '../domain/observation/packaging.ts';
 import type { OperationInput } from './plan-operation.ts';

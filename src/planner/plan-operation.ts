@@ -1,8 +1,8 @@
 /** Turns the request for an operation into a plan or a refusal. The rules are defined by each operation. */
 import type { MemberName } from '../domain/common/ids.ts';
-import { buildNextCommand } from '../domain/finding/remediation.ts';
-import type { AccessProblem } from '../domain/message-params/member-access.ts';
-import type { OperationRequest, PlannedProcedure } from '../domain/message-params/operations.ts';
+import { buildNextCommand } from '../domain/remediation/next-command.ts';
+import type { AccessProblem } from '../domain/plan/member-access.ts';
+import type { OperationRequest, PlannedProcedure } from '../domain/plan/operations/requests.ts';
 import { findBlockers, getRules } from '../procedures/index.ts';
 import type { StepTraitsByKind } from '../domain/plan/step-type.ts';
 import type { StageGate } from '../domain/plan/step.ts';
@@ -13,7 +13,7 @@ import { adviseAccess, listSteps, toAccessReason } from './access.ts';
 import type { PlannerResult, RefusalAdvice } from './planner-result.ts';
 import { selectRefusalAdvice, toAdvice } from './remediation/refusal-remediation.ts';
 import { buildPlan } from './build-plan.ts';
-import { declaresDead } from '../domain/enums/operation-names.ts';
+import { declaresDead } from '../domain/common/operation-names.ts';
 import { storePackaging } from '../domain/observation/packaging.ts';
 
 export interface OperationInput extends StrategyInput {

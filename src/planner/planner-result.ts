@@ -1,11 +1,11 @@
 /** The planner's result as structured values. `src/messages/planner-result.ts` formats it for users. */
-import type { Advice, RemediationStep } from '../domain/finding/remediation-step.ts';
-import type { RefusalCode } from '../domain/enums/refusal-codes.ts';
+import type { Advice, RemediationStep } from '../domain/remediation/remediation-step.ts';
+import type { RefusalCode } from '../domain/finding/refusal-codes.ts';
 import type { ClusterName } from '../domain/common/ids.ts';
-import type { RefusalParams } from '../domain/message-params/refusal-params.ts';
+import type { RefusalParams } from '../domain/plan/refusal-params.ts';
 import type { Plan } from '../domain/plan/plan.ts';
 import type { Reason } from '../procedures/shared/reasons.ts';
-import type { Recovery } from '../domain/enums/strategy-names.ts';
+import type { Recovery } from '../domain/common/strategy-names.ts';
 import type { PackagingId } from '../domain/observation/observation.ts';
 
 export interface RefusalAdvice {

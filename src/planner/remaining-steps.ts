@@ -3,10 +3,10 @@
  * answer this, because the run has already changed the cluster. Instead, the plan's facts are compared with a fresh
  * probe, ignoring differences that the run's own steps explain.
  */
-import type { PatchParams, StepKind } from '../domain/enums/step-kinds.ts';
+import type { PatchParams, StepKind } from '../domain/plan/step-kinds.ts';
 import type { MemberAssessment } from '../domain/diagnosis/types.ts';
-import type { PlanFact } from '../domain/message-params/plan.ts';
-import type { StepMismatchParams } from '../domain/message-params/run-details.ts';
+import type { PlanFact } from '../domain/plan/plan-params.ts';
+import type { StepMismatchParams } from '../domain/timeline/run-details.ts';
 import { getStoredFacts, listChangedPlanFacts } from '../domain/plan/plan-facts.ts';
 import type { Run } from '../domain/run/run.ts';
 import { type RunStep, listRunSteps } from '../domain/run/steps.ts';
@@ -14,7 +14,7 @@ import type { ProbeResult } from './inconclusive.ts';
 import { getRules } from '../procedures/index.ts';
 import { listSkippedMembers, readProcedure } from '../domain/plan/plan.ts';
 import { buildPlannerContext, type StrategyInput } from '../procedures/shared/planner-context.ts';
-import { declaresDead } from '../domain/enums/operation-names.ts';
+import { declaresDead } from '../domain/common/operation-names.ts';
 
 interface RemainingStepsContext extends ProbeResult {
   readonly run: Run;

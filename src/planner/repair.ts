@@ -1,8 +1,8 @@
 /** Tells the repair of an outage from routine work, for `changeWindow.exemptRepairs`. */
 import { canonicalJson } from '../domain/common/canonical-json.ts';
-import type { Triage } from '../domain/diagnosis/types.ts';
-import { isRecovery } from '../domain/enums/strategy-names.ts';
-import { findLastCommand, findRequest, type RemediationStep } from '../domain/finding/remediation-step.ts';
+import type { Triage } from '../domain/remediation/triage.ts';
+import { isRecovery } from '../domain/common/strategy-names.ts';
+import { findLastCommand, findRequest, type RemediationStep } from '../domain/remediation/remediation-step.ts';
 import type { Plan } from '../domain/plan/plan.ts';
 import { listUnaccepted } from '../domain/problems/acceptance.ts';
 

@@ -4,7 +4,7 @@
  */
 import { canonicalJson } from '../domain/common/canonical-json.ts';
 import type { Diagnosis } from '../domain/diagnosis/types.ts';
-import type { PlanChangeParams } from '../domain/message-params/run-details.ts';
+import type { PlanChangeParams } from '../domain/timeline/run-details.ts';
 import { getStoredFacts, listChangedPlanFacts } from '../domain/plan/plan-facts.ts';
 import type { Plan } from '../domain/plan/plan.ts';
 import type { StepTraitsByKind } from '../domain/plan/step-type.ts';

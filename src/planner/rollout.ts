@@ -5,11 +5,11 @@
  * Invariant: the rollout needs evidence that the release works there. Anything unknown holds it back.
  */
 import { assessHealth, listStaleEntries } from '../domain/diagnosis/health.ts';
-import type { Triage } from '../domain/diagnosis/types.ts';
+import type { Triage } from '../domain/remediation/triage.ts';
 import type { Finding } from '../domain/finding/finding.ts';
 import { getProblemTraits } from '../domain/finding/problem-traits.ts';
 import type { Incident } from '../domain/incident/incident.ts';
-import type { RolloutObstacle } from '../domain/message-params/event-payloads.ts';
+import type { RolloutObstacle } from '../domain/timeline/event-payloads.ts';
 import { type KnownProblem, toProblemKey } from '../domain/observation/known-problems.ts';
 import { parseReleaseVersion } from '../domain/observation/release.ts';
 import type { UpgradeFacts } from '../domain/plan/effects.ts';

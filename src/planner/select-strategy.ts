@@ -1,6 +1,6 @@
 /** Selects the recommended strategy and explains why each alternative is not possible. */
-import { isRecovery, STRATEGIES, type Strategy } from '../domain/enums/strategy-names.ts';
-import { buildRequest } from '../domain/message-params/operations.ts';
+import { isRecovery, STRATEGIES, type Strategy } from '../domain/common/strategy-names.ts';
+import { buildRequest } from '../domain/plan/operations/requests.ts';
 import { findBlockers, getRules } from '../procedures/index.ts';
 import type { PlannerContext } from '../procedures/shared/planner-context.ts';
 import type { Reason } from '../procedures/shared/reasons.ts';

@@ -6,7 +6,7 @@ import type { FindingKind } from '../domain/finding/finding-kinds.ts';
 import type { Severity } from '../domain/finding/finding.ts';
 import type { ClusterName, MemberName } from '../domain/common/ids.ts';
 import type { StepState } from '../domain/run/run.ts';
-import type { MemberState } from '../domain/timeline/timeline.ts';
+import type { MemberState } from '../domain/cluster/member-state.ts';
 
 /** The result of one cluster probe. */
 export interface ProbeMetrics {

@@ -1,7 +1,7 @@
 /** Reads from the members, in parallel, what the stop gate or a removal needs beyond the probe. */
 import type { MemberName } from '../domain/common/ids.ts';
 import { err, ok } from '../domain/common/result.ts';
-import type { ProcedureRequest } from '../domain/message-params/operations.ts';
+import type { ProcedureRequest } from '../domain/plan/operations/requests.ts';
 import type { ClusterConfig, Member } from '../domain/observation/cluster-config.ts';
 import type { MaintenanceObservation, Reading } from '../domain/observation/maintenance-facts.ts';
 import type { MemberCall } from '../domain/plan/member-call.ts';

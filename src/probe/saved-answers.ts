@@ -2,7 +2,7 @@
 import { parseJson } from '../domain/common/json.ts';
 import { redactJson, redactOutput } from '../domain/common/redact-secrets.ts';
 import { ok } from '../domain/common/result.ts';
-import type { ActiveRun } from '../domain/message-params/actions.ts';
+import type { ActiveRun } from '../domain/plan/actions.ts';
 import type { AccessMode } from '../domain/observation/cluster-config.ts';
 import type { ClusterObservation } from '../domain/observation/observation.ts';
 import type { ProbeFrame } from '../lxd/parse/frame.ts';

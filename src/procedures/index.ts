@@ -30,14 +30,14 @@ import {
   STRATEGY_REFUSALS,
 } from './recover/messages.ts';
 import { RECOVERY_RULES } from './recover/rules.ts';
-import type { Recovery } from '../domain/enums/strategy-names.ts';
-import type { RunType } from '../domain/enums/operation-names.ts';
+import type { Recovery } from '../domain/common/strategy-names.ts';
+import type { RunType } from '../domain/common/operation-names.ts';
 import { UPGRADE_MESSAGES, UPGRADE_REFUSALS } from './upgrade/messages.ts';
 import { readProcedure } from '../domain/plan/plan.ts';
 import { upgrade } from './upgrade/rules.ts';
 import { guardStops } from './shared/plan-stops.ts';
 import type { PlannerContext } from './shared/planner-context.ts';
-import type { ProcedureRequest } from '../domain/message-params/operations.ts';
+import type { ProcedureRequest } from '../domain/plan/operations/requests.ts';
 import type { Reason } from './shared/reasons.ts';
 import type { Packaging } from '../domain/observation/packaging.ts';
 

@@ -2,7 +2,7 @@
  * The interface that every procedure implements: the strategies of `recover`, `upgrade`, and the operations. All are
  * approved, executed and recorded in the same way.
  */
-import type { ManualStep } from '../domain/message-params/shell-command.ts';
+import type { ManualStep } from '../domain/remediation/shell-command.ts';
 import type { MemberName } from '../domain/common/ids.ts';
 import type { StageGate, PlanStage, PlanStep } from '../domain/plan/step.ts';
 import type { Run, StepRecord } from '../domain/run/run.ts';
@@ -16,9 +16,9 @@ import type { ClientSession } from '../domain/observation/snap-updates.ts';
 import type { Plan } from '../domain/plan/plan.ts';
 import type { RichText } from '../domain/common/rich-text.ts';
 import type { PlanEffects } from '../domain/plan/effects.ts';
-import type { PlannedProcedure, ProcedureRequest } from '../domain/message-params/operations.ts';
-import type { RunType } from '../domain/enums/operation-names.ts';
-import type { NextCommand } from '../domain/message-params/actions.ts';
+import type { PlannedProcedure, ProcedureRequest } from '../domain/plan/operations/requests.ts';
+import type { RunType } from '../domain/common/operation-names.ts';
+import type { NextCommand } from '../domain/plan/actions.ts';
 import type { Packaging, PackagingTrait } from '../domain/observation/packaging.ts';
 
 type PlanPart<N extends RunType, Part> = (context: PlannerContext, request: ProcedureRequest<N>) => Part;

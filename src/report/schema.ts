@@ -2,11 +2,12 @@
  * The JSON Schema (2020-12) of the JSON export, which is the contract for other programs. A test validates every export
  * against it. Removing a field or changing its meaning requires a new `version`.
  */
-import { RUN_TYPES } from '../domain/enums/operation-names.ts';
+import { RUN_TYPES } from '../domain/common/operation-names.ts';
 import { FINDING_KINDS } from '../domain/finding/finding-kinds.ts';
 import { INCIDENT_ORIGINS, INCIDENT_SEVERITIES, INCIDENT_STATES } from '../domain/incident/incident.ts';
 import { RUN_STATES, STEP_STATES } from '../domain/run/run.ts';
-import { MEMBER_STATES, TIMELINE_KINDS } from '../domain/timeline/timeline.ts';
+import { TIMELINE_KINDS } from '../domain/timeline/timeline.ts';
+import { MEMBER_STATES } from '../domain/cluster/member-state.ts';
 
 export const REPORT_FORMAT = 'lockstep-timeline';
 

@@ -2,7 +2,7 @@
  * The printed shell commands that give a host up: its fence, and its removal from Ceph. Both also appear inside sentences,
  * where Slack's escaping would replace `*`, `~` and an underscore at the edge of a word. They therefore use none of these.
  */
-import type { Fence } from '../domain/message-params/fence.ts';
+import type { Fence } from '../domain/cluster/fence.ts';
 import type { Packaging } from '../domain/observation/packaging.ts';
 import { listActivators, quote } from './shell-fragments.ts';
 

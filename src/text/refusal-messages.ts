@@ -1,5 +1,5 @@
 /** The type shared by the refusal message catalogs. */
-import type { RefusalParams } from '../domain/message-params/refusal-params.ts';
+import type { RefusalParams } from '../domain/plan/refusal-params.ts';
 import type { Packaging } from '../domain/observation/packaging.ts';
 
 /** A message catalog with one formatter per refusal reason. */

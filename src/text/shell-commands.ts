@@ -8,7 +8,7 @@ import type {
   NewCertificate,
   PatchFileParams,
   ShellCommand,
-} from '../domain/message-params/shell-command.ts';
+} from '../domain/remediation/shell-command.ts';
 import { type Packaging, SNAP_LXD } from '../domain/observation/packaging.ts';
 import { formatCephRemoval, formatFenceCommand } from './dead-host-commands.ts';
 import {

@@ -10,7 +10,7 @@ import type {
   StopBlocker,
   StopCheck,
   StopNote,
-} from '../domain/message-params/stop-gate.ts';
+} from '../domain/maintenance/stop-results.ts';
 import type { InstanceRef, RunningOperation } from '../domain/observation/maintenance-facts.ts';
 import { formatEnableCommand, formatSnapCommand } from './shell-commands.ts';
 import type { Packaging } from '../domain/observation/packaging.ts';

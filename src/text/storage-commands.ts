@@ -1,7 +1,7 @@
 /** The lines of the shell commands that repair local storage. Lockstep prints them, and runs none. */
 import { fromProcessName } from '../domain/cluster/instances.ts';
 import { assertNever } from '../domain/common/assert-never.ts';
-import type { StorageCommand, StorageToolCommand } from '../domain/message-params/shell-command.ts';
+import type { StorageCommand, StorageToolCommand } from '../domain/remediation/shell-command.ts';
 import type { Packaging } from '../domain/observation/packaging.ts';
 import { formatClient, quote } from './shell-fragments.ts';
 

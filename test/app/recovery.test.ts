@@ -4,7 +4,7 @@
  */
 import { afterEach, describe, expect, test } from 'vitest';
 import type { RunId } from '../../src/domain/common/ids.ts';
-import type { RunEvent } from '../../src/domain/message-params/event-payloads.ts';
+import type { RunEvent } from '../../src/domain/timeline/event-payloads.ts';
 import { aCluster, type ClusterOptions } from '../support/observation/cluster.ts';
 import { buildObservation, threeMemberSpecs } from '../support/observation/observation.ts';
 import { downgradedAll } from '../support/decisions/planning.ts';

@@ -1,5 +1,5 @@
 /** Cards format the commands that Lockstep suggests as code, and no other text. */
-import { buildNextCommand } from '../../src/domain/finding/remediation.ts';
+import { buildNextCommand } from '../../src/domain/remediation/next-command.ts';
 import { formatAdvice } from '../../src/messages/remediation-steps.ts';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { findUnreportedImpact, isWorseImpact } from '../../src/domain/incident/incident-impact.ts';
-import { NO_IMPACT, toInstanceGroup } from '../../src/domain/message-params/impact.ts';
+import { NO_IMPACT, toInstanceGroup } from '../../src/domain/cluster/impact.ts';
 
 describe('the impact of an incident', () => {
   const impact = (groups) => ({

@@ -3,13 +3,14 @@
  * renaming one would make stored rows unreadable.
  */
 import { expect, test } from 'vitest';
-import { REFUSAL_CODES } from '../../src/domain/enums/refusal-codes.ts';
-import { STRATEGIES } from '../../src/domain/enums/strategy-names.ts';
+import { REFUSAL_CODES } from '../../src/domain/finding/refusal-codes.ts';
+import { STRATEGIES } from '../../src/domain/common/strategy-names.ts';
 import { PROBLEM_CODES } from '../../src/domain/common/problem.ts';
 import { FINDING_KINDS } from '../../src/domain/finding/finding-kinds.ts';
 import { INCIDENT_ORIGINS, INCIDENT_SEVERITIES, INCIDENT_STATES } from '../../src/domain/incident/incident.ts';
 import { RUN_STATES, STEP_STATES } from '../../src/domain/run/run.ts';
-import { MEMBER_STATES, TIMELINE_KINDS } from '../../src/domain/timeline/timeline.ts';
+import { TIMELINE_KINDS } from '../../src/domain/timeline/timeline.ts';
+import { MEMBER_STATES } from '../../src/domain/cluster/member-state.ts';
 
 test.each<[string, readonly string[], string]>([
   [

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { requireMemberName } from '../../src/domain/common/ids.ts';
-import { buildRequest } from '../../src/domain/message-params/operations.ts';
+import { buildRequest } from '../../src/domain/plan/operations/requests.ts';
 import type { ClusterObservation, InstanceRecords, MemberFacts } from '../../src/domain/observation/observation.ts';
 import { HOUR_MS } from '../../src/domain/time/units.ts';
 import { releaseTable } from '../../src/lxd/data/index.ts';

@@ -1,12 +1,12 @@
 /** An installation that Lockstep does not know is reported as such, from the member's files on, and gets no repair. */
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { buildRequest } from '../../src/domain/message-params/operations.ts';
+import { buildRequest } from '../../src/domain/plan/operations/requests.ts';
 import type { MemberFacts } from '../../src/domain/observation/observation.ts';
 import { isUnknownToDpkg } from '../../src/lxd/parse/packaging.ts';
 import { buildAdviceContext, diagnose } from '../../src/planner/triage.ts';
 import { findBlockers } from '../../src/procedures/index.ts';
-import { OPERATIONS } from '../../src/domain/enums/operation-names.ts';
-import { STRATEGIES } from '../../src/domain/enums/strategy-names.ts';
+import { OPERATIONS } from '../../src/domain/common/operation-names.ts';
+import { STRATEGIES } from '../../src/domain/common/strategy-names.ts';
 import { createWorld, only } from '../app/world.ts';
 import { aCluster } from '../support/observation/cluster.ts';
 import { createOnlineIncusMember } from '../support/member/incus-member.ts';

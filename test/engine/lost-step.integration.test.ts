@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { StepKind } from '../../src/domain/enums/step-kinds.ts';
+import type { StepKind } from '../../src/domain/plan/step-kinds.ts';
 import { listAffectedMembers } from '../../src/domain/run/steps.ts';
 import { createEngineFixture, type EngineFixture } from '../support/engine/engine-fixture.ts';
 import { formatExplanation } from '../support/engine/explanation.ts';

@@ -3,8 +3,8 @@
  * postcondition check first.
  */
 import { describe, expect, test } from 'vitest';
-import type { StepKind } from '../../src/domain/enums/step-kinds.ts';
-import type { Strategy } from '../../src/domain/enums/strategy-names.ts';
+import type { StepKind } from '../../src/domain/plan/step-kinds.ts';
+import type { Strategy } from '../../src/domain/common/strategy-names.ts';
 import type { Failpoint } from '../../src/engine/failpoints.ts';
 import {
   arrangeTwoUpgraded,

@@ -5,7 +5,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { z } from 'zod';
-import type { StepParams } from '../../src/domain/enums/step-kinds.ts';
+import type { StepParams } from '../../src/domain/plan/step-kinds.ts';
 import { canClear } from '../../src/domain/maintenance/stop-gate.ts';
 import { buildCall } from '../../src/lxd/call.ts';
 import { readMaintenanceFacts } from '../support/member/maintenance-member.ts';

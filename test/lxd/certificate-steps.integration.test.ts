@@ -2,7 +2,7 @@
 import { X509Certificate } from 'node:crypto';
 import { readdirSync, statSync } from 'node:fs';
 import { beforeAll, describe, expect, test } from 'vitest';
-import type { StepParams } from '../../src/domain/enums/step-kinds.ts';
+import type { StepParams } from '../../src/domain/plan/step-kinds.ts';
 import { DAY_MS } from '../../src/domain/time/units.ts';
 import { MEMBER_COMMANDS } from '../../src/lxd/member-commands.ts';
 import {

@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { afterEach, describe, expect, test } from 'vitest';
 import type { RunId } from '../../src/domain/common/ids.ts';
-import type { StepParams } from '../../src/domain/enums/step-kinds.ts';
+import type { StepParams } from '../../src/domain/plan/step-kinds.ts';
 import { computePlanDigest } from '../../src/domain/plan/digest.ts';
 import { splitCodeHash } from '../../src/domain/plan/step.ts';
 import { extendCall, formatCall, parseCall } from '../../src/lxd/call.ts';

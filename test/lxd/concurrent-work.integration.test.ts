@@ -1,7 +1,7 @@
 /** An evacuation, a restore and the settle time while users work. The errors and events are those of real daemons. */
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import type { StepParams } from '../../src/domain/enums/step-kinds.ts';
+import type { StepParams } from '../../src/domain/plan/step-kinds.ts';
 import { buildCheckCall, buildStepCall } from '../../src/lxd/compile.ts';
 import { describeEachPackaging, RUN } from '../support/member/step-members.ts';
 

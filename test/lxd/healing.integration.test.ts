@@ -1,6 +1,6 @@
 import { afterAll, describe, expect, test } from 'vitest';
 import { openDatabase } from '../../src/adapters/sqlite/driver.ts';
-import type { StepParams } from '../../src/domain/enums/step-kinds.ts';
+import type { StepParams } from '../../src/domain/plan/step-kinds.ts';
 import { startApiThread } from '../support/member/api-thread.ts';
 import type { FakeMemberRoot } from '../support/member/member-root.ts';
 import {

@@ -1,6 +1,6 @@
 import { afterAll, describe, expect, test } from 'vitest';
 import { openDatabase } from '../../src/adapters/sqlite/driver.ts';
-import type { StepParams } from '../../src/domain/enums/step-kinds.ts';
+import type { StepParams } from '../../src/domain/plan/step-kinds.ts';
 import { buildStepCall } from '../../src/lxd/compile.ts';
 import { buildCallScript } from '../../src/lxd/program.ts';
 import { listStepSql } from '../../src/lxd/step-sql.ts';

@@ -9,7 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import type { StepParams } from '../../src/domain/enums/step-kinds.ts';
+import type { StepParams } from '../../src/domain/plan/step-kinds.ts';
 import { buildCheckCall, buildStepCall } from '../../src/lxd/compile.ts';
 import { buildCallScript } from '../../src/lxd/program.ts';
 import { buildLayout } from '../../src/simulator/host/layout.ts';

@@ -6,7 +6,7 @@ import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { afterEach, expect, test } from 'vitest';
-import { STEP_GROUPS } from '../../src/domain/enums/step-groups.ts';
+import { STEP_GROUPS } from '../../src/domain/plan/step-groups.ts';
 import { getCodeHash, listProgramCommands, PROGRAM_PATH } from '../../src/lxd/program.ts';
 import { installProgram } from '../support/member/installed-program.ts';
 import type { FakeMemberRoot } from '../support/member/member-root.ts';

@@ -1,7 +1,7 @@
 /** The structure of the member program: its includes, its names, and the declarations that Lockstep relies on. */
 import { spawnSync } from 'node:child_process';
 import { expect, test } from 'vitest';
-import { GROUP_BY_STEP } from '../../src/domain/enums/step-groups.ts';
+import { GROUP_BY_STEP } from '../../src/domain/plan/step-groups.ts';
 import { buildCall, formatCall, parseCall } from '../../src/lxd/call.ts';
 import { buildCallScript, buildInstalledProgram, listProgramCommands } from '../../src/lxd/program.ts';
 import { STEP_TYPES } from '../../src/lxd/steps.ts';

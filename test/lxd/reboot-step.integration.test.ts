@@ -1,7 +1,7 @@
 /** The guards that keep the reboot step from rebooting the wrong host, or one host twice. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import type { StepParams } from '../../src/domain/enums/step-kinds.ts';
+import type { StepParams } from '../../src/domain/plan/step-kinds.ts';
 import { describeEachPackaging, RUN, runPostconditionCheck, runStep } from '../support/member/step-members.ts';
 
 const BOOT_FILE = 'proc/sys/kernel/random/boot_id';

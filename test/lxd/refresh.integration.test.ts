@@ -1,6 +1,6 @@
 import { userInfo } from 'node:os';
 import { afterEach, describe, expect, test } from 'vitest';
-import type { StepParams } from '../../src/domain/enums/step-kinds.ts';
+import type { StepParams } from '../../src/domain/plan/step-kinds.ts';
 import type { FakeMemberRoot } from '../support/member/member-root.ts';
 import { createStepMembers, runPostconditionCheck, runStep } from '../support/member/step-members.ts';
 

@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { afterEach, describe, expect, test } from 'vitest';
 import { buildPatchHeader } from '../../src/domain/common/ids.ts';
-import type { PatchParams } from '../../src/domain/enums/step-kinds.ts';
+import type { PatchParams } from '../../src/domain/plan/step-kinds.ts';
 import { listStepSql } from '../../src/lxd/step-sql.ts';
 import type { FakeMemberRoot } from '../support/member/member-root.ts';
 import {

@@ -1,7 +1,7 @@
 /** Tests the upgrade steps on one member, against a fake snapd that keeps its state in files. */
 import { createHash } from 'node:crypto';
 import { afterEach, describe, expect, test } from 'vitest';
-import type { StepParams } from '../../src/domain/enums/step-kinds.ts';
+import type { StepParams } from '../../src/domain/plan/step-kinds.ts';
 import { extendCall } from '../../src/lxd/call.ts';
 import { buildStepCall } from '../../src/lxd/compile.ts';
 import { buildCallScript } from '../../src/lxd/program.ts';

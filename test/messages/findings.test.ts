@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { createFinding, type Severity } from '../../src/domain/finding/finding.ts';
 import { requireMemberName } from '../../src/domain/common/ids.ts';
-import { buildNextCommand } from '../../src/domain/finding/remediation.ts';
+import { buildNextCommand } from '../../src/domain/remediation/next-command.ts';
 import { summarizeFindings } from '../../src/engine/completion/remaining-findings.ts';
 import { explainCrash } from '../../src/messages/findings/startup-errors.ts';
 import { formatRunEvents } from '../../src/messages/runs/run.ts';

@@ -1,7 +1,7 @@
 /** A command inside a sentence must reach Slack unchanged. */
 import { expect, test } from 'vitest';
 import { escapeText } from '../../src/adapters/slack/escape.ts';
-import { buildNextCommand } from '../../src/domain/finding/remediation.ts';
+import { buildNextCommand } from '../../src/domain/remediation/next-command.ts';
 import { richTextToString } from '../../src/domain/common/rich-text.ts';
 import { getPackaging } from '../../src/domain/observation/packaging.ts';
 import { formatAdvice } from '../../src/messages/remediation-steps.ts';

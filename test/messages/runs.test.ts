@@ -1,7 +1,7 @@
 /** Run messages that no other test produces. */
 import { expect, test } from 'vitest';
 import { requireRunId } from '../../src/domain/common/ids.ts';
-import type { RunEvent } from '../../src/domain/message-params/event-payloads.ts';
+import type { RunEvent } from '../../src/domain/timeline/event-payloads.ts';
 import { formatRunEvents, formatRunEventsForCard } from '../../src/messages/runs/run.ts';
 import { SNAP_LXD } from '../../src/domain/observation/packaging.ts';
 

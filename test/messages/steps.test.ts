@@ -1,6 +1,6 @@
 /** The one-line message for the outcome of a step. */
 import { expect, test } from 'vitest';
-import type { StepNote } from '../../src/domain/message-params/run-details.ts';
+import type { StepNote } from '../../src/domain/timeline/run-details.ts';
 import { formatStepNote } from '../../src/messages/runs/step.ts';
 import { SNAP_LXD } from '../../src/domain/observation/packaging.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { RefusalCode } from '../../src/domain/enums/refusal-codes.ts';
+import type { RefusalCode } from '../../src/domain/finding/refusal-codes.ts';
 import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
 import type { PlanInput } from '../../src/planner/index.ts';
 import { buildObservation, threeMemberSpecs } from '../support/observation/observation.ts';

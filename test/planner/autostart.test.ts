@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { Strategy } from '../../src/domain/enums/strategy-names.ts';
+import type { Strategy } from '../../src/domain/common/strategy-names.ts';
 import type { ClusterObservation, MemberFacts } from '../../src/domain/observation/observation.ts';
 import { buildObservation, threeMemberSpecs } from '../support/observation/observation.ts';
 import { predictAutostarts } from '../../src/planner/autostart.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { STRATEGIES } from '../../src/domain/enums/strategy-names.ts';
+import { STRATEGIES } from '../../src/domain/common/strategy-names.ts';
 import { diagnoseWithText } from '../support/decisions/diagnosis.ts';
 import { getPlannedRefusalCodes, downgradedAll, planAndFormat } from '../support/decisions/planning.ts';
 

@@ -7,7 +7,7 @@ import type {
   NodeRow,
   Reachability,
 } from '../../src/domain/observation/observation.ts';
-import type { PlanResult } from '../../src/domain/plan/plan.ts';
+import type { PlanResult } from '../../src/domain/remediation/plan-result.ts';
 import type { PlanInput } from '../../src/planner/index.ts';
 import {
   alignRevisionCase,

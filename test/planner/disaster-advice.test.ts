@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { commandsAfterExplanation, commandsAfterStatus } from '../../src/chat/views/next-commands.ts';
 import { remediationData } from '../../src/chat/views/remediation.ts';
-import { formatNextCommand } from '../../src/domain/finding/remediation.ts';
+import { formatNextCommand } from '../../src/domain/remediation/next-command.ts';
 import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
 import { adaptAdvice } from '../../src/planner/remediation/adapt-advice.ts';
 import { findFirstStepOperation } from '../../src/planner/remediation/first-step.ts';
@@ -12,7 +12,7 @@ import { aCluster } from '../support/observation/cluster.ts';
 import { buildRaft, buildRecovered, LONG_SILENT, SILENT, withDeclared } from '../support/observation/dead-members.ts';
 import { buildObservation, logLine, NOW, threeMemberSpecs } from '../support/observation/observation.ts';
 import { RELEASES } from '../support/observation/releases.ts';
-import type { Triage } from '../../src/domain/diagnosis/types.ts';
+import type { Triage } from '../../src/domain/remediation/triage.ts';
 import { SNAP_LXD } from '../../src/domain/observation/packaging.ts';
 
 const DAY_MS = 86_400_000;

@@ -7,7 +7,7 @@ import type {
   Reachability,
   SnapChange,
 } from '../../src/domain/observation/observation.ts';
-import type { PlanResult } from '../../src/domain/plan/plan.ts';
+import type { PlanResult } from '../../src/domain/remediation/plan-result.ts';
 import type { PlanInput } from '../../src/planner/index.ts';
 import { NOW, buildObservation, threeMemberSpecs, UNREACHABLE } from '../support/observation/observation.ts';
 import { downgradedAll, planAndFormat, revertedWhileOnline, stoppedAll } from '../support/decisions/planning.ts';

@@ -1,7 +1,7 @@
 /** Whatever cannot be undone is listed in the architecture's table, with the reading that justifies it. */
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { GROUP_BY_STEP } from '../../src/domain/enums/step-groups.ts';
+import { GROUP_BY_STEP } from '../../src/domain/plan/step-groups.ts';
 import { findRollForward } from '../../src/procedures/shared/manual-commands.ts';
 import { withWayBack } from '../../src/planner/remediation/steps/schema.ts';
 import { buildAdviceContext, diagnose } from '../../src/planner/triage.ts';

@@ -3,7 +3,7 @@
  * can be made.
  */
 import { describe, expect, test } from 'vitest';
-import type { Strategy } from '../../src/domain/enums/strategy-names.ts';
+import type { Strategy } from '../../src/domain/common/strategy-names.ts';
 import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
 import { diagnose } from '../../src/planner/triage.ts';
 import { aCluster } from '../support/observation/cluster.ts';
@@ -17,7 +17,7 @@ import {
   type MemberOverrides,
 } from '../support/decisions/version-changes.ts';
 import { captureBaseline } from '../../src/planner/build-plan.ts';
-import { buildRequest } from '../../src/domain/message-params/operations.ts';
+import { buildRequest } from '../../src/domain/plan/operations/requests.ts';
 
 const FULL_DISK = { disk: { databaseBytes: 10, freeBytes: 30 } };
 const HEALING = { settings: { offlineThresholdS: null, healingThresholdS: 300, shutdownTimeoutMin: null } };

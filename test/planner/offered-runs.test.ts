@@ -2,9 +2,9 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { type MemberName, requireMemberName } from '../../src/domain/common/ids.ts';
-import { findRequest, type RemediationStep } from '../../src/domain/finding/remediation-step.ts';
-import { buildRequest, type OperationRequest } from '../../src/domain/message-params/operations.ts';
-import type { MemberCommand } from '../../src/domain/message-params/shell-command.ts';
+import { findRequest, type RemediationStep } from '../../src/domain/remediation/remediation-step.ts';
+import { buildRequest, type OperationRequest } from '../../src/domain/plan/operations/requests.ts';
+import type { MemberCommand } from '../../src/domain/remediation/shell-command.ts';
 import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
 import { STEP_TYPES } from '../../src/lxd/steps.ts';
 import { checkStageGate, planOperation } from '../../src/planner/plan-operation.ts';

@@ -4,7 +4,7 @@
  */
 import { expect, test } from 'vitest';
 import type { ClusterObservation, MemberFacts } from '../../src/domain/observation/observation.ts';
-import type { PlanResult } from '../../src/domain/plan/plan.ts';
+import type { PlanResult } from '../../src/domain/remediation/plan-result.ts';
 import type { PlanInput } from '../../src/planner/index.ts';
 import {
   binaryFactsWith,

@@ -1,4 +1,4 @@
-import { findLastCommand, findNextStep } from '../../src/domain/finding/remediation-step.ts';
+import { findLastCommand, findNextStep } from '../../src/domain/remediation/remediation-step.ts';
 import { describe, expect, test } from 'vitest';
 import { commandsAfterExplanation, commandsAfterStatus } from '../../src/chat/views/next-commands.ts';
 import type { Reachability } from '../../src/domain/observation/observation.ts';

@@ -4,9 +4,9 @@
  */
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { STRATEGIES } from '../../src/domain/enums/strategy-names.ts';
+import { STRATEGIES } from '../../src/domain/common/strategy-names.ts';
 import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
-import type { RefusalReason } from '../../src/domain/plan/refusal.ts';
+import type { RefusalReason } from '../../src/domain/remediation/refusal.ts';
 import { STEP_TYPES } from '../../src/lxd/steps.ts';
 import { planOperation } from '../../src/planner/plan-operation.ts';
 import { findFirstStepOperation } from '../../src/planner/remediation/first-step.ts';

@@ -1,8 +1,8 @@
 import { formatShellCommand } from '../../src/text/shell-commands.ts';
 import { SNAP_LXD } from '../../src/domain/observation/packaging.ts';
 import { describe, expect, test } from 'vitest';
-import type { RefusalCode } from '../../src/domain/enums/refusal-codes.ts';
-import type { Strategy } from '../../src/domain/enums/strategy-names.ts';
+import type { RefusalCode } from '../../src/domain/finding/refusal-codes.ts';
+import type { Strategy } from '../../src/domain/common/strategy-names.ts';
 import type { ClusterObservation, MemberFacts } from '../../src/domain/observation/observation.ts';
 import type { PlanInput } from '../../src/planner/index.ts';
 import { diagnose } from '../../src/planner/triage.ts';

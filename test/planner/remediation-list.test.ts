@@ -3,11 +3,11 @@ import { failedStart, journal } from '../support/observation/member-logs.ts';
 import { advanceBy, withLastingProblems } from '../support/decisions/problem-record.ts';
 import { draftAbortChanges } from '../../src/planner/remediation/step-drafts.ts';
 import { buildStatusContext } from '../support/decisions/by-hand.ts';
-import { findPerformingCommand } from '../../src/domain/finding/remediation-step.ts';
+import { findPerformingCommand } from '../../src/domain/remediation/remediation-step.ts';
 import { diagnoseWithText } from '../support/decisions/diagnosis.ts';
 import { describe, expect, test } from 'vitest';
 import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
-import { formatNextCommand } from '../../src/domain/finding/remediation.ts';
+import { formatNextCommand } from '../../src/domain/remediation/next-command.ts';
 import { diagnose } from '../../src/planner/triage.ts';
 import { formatShellCommand } from '../../src/text/shell-commands.ts';
 import {

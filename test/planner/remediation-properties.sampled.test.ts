@@ -2,13 +2,13 @@
  * Invariants of the remediation list. What a command needs is stated here a second time, against the raw facts, so that
  * a wrong entry in the planner's table of needs fails too.
  */
-import { findNextStep, type RemediationStep } from '../../src/domain/finding/remediation-step.ts';
+import { findNextStep, type RemediationStep } from '../../src/domain/remediation/remediation-step.ts';
 import { formatInstructions } from '../../src/chat/views/remediation.ts';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import type { MemberCommand } from '../../src/domain/message-params/shell-command.ts';
+import type { MemberCommand } from '../../src/domain/remediation/shell-command.ts';
 import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
-import { STRATEGIES } from '../../src/domain/enums/strategy-names.ts';
+import { STRATEGIES } from '../../src/domain/common/strategy-names.ts';
 import { diagnose } from '../../src/planner/triage.ts';
 import { formatStepTitle } from '../../src/messages/remediation-steps.ts';
 import { formatShellCommand } from '../../src/text/shell-commands.ts';
@@ -22,7 +22,7 @@ import { withLastingProblems } from '../support/decisions/problem-record.ts';
 import { planAndFormat } from '../support/decisions/planning.ts';
 import { realisticObservationSpec } from '../support/observation/realistic-observation.ts';
 import { RELEASES } from '../support/observation/releases.ts';
-import type { Triage } from '../../src/domain/diagnosis/types.ts';
+import type { Triage } from '../../src/domain/remediation/triage.ts';
 import { SNAP_LXD } from '../../src/domain/observation/packaging.ts';
 
 const runs = { numRuns: propertyRuns(300) };

@@ -1,7 +1,7 @@
 /** Which plans `changeWindow.exemptRepairs` lets start outside the window. */
 import { expect, test } from 'vitest';
-import { findRequest } from '../../src/domain/finding/remediation-step.ts';
-import { buildNextCommand } from '../../src/domain/finding/remediation.ts';
+import { findRequest } from '../../src/domain/remediation/remediation-step.ts';
+import { buildNextCommand } from '../../src/domain/remediation/next-command.ts';
 import { markRepair } from '../../src/planner/repair.ts';
 import { diagnose } from '../../src/planner/triage.ts';
 import { LONG_SILENT, SILENT } from '../support/observation/dead-members.ts';

@@ -1,7 +1,7 @@
 /** The entry of a removed member in clusters.yaml changes no plan, except that the plan lists it. */
 import { expect, test } from 'vitest';
 import { requireMemberName } from '../../src/domain/common/ids.ts';
-import { STRATEGIES } from '../../src/domain/enums/strategy-names.ts';
+import { STRATEGIES } from '../../src/domain/common/strategy-names.ts';
 import type { ClusterObservation, MemberObservation } from '../../src/domain/observation/observation.ts';
 import { type PlanInput, planRecovery } from '../../src/planner/index.ts';
 import { planOperation } from '../../src/planner/plan-operation.ts';

@@ -1,6 +1,6 @@
 /** Golden tests for plans that change all members to the same build: their steps and their messages. */
 import { test } from 'vitest';
-import type { PlanResult } from '../../src/domain/plan/plan.ts';
+import type { PlanResult } from '../../src/domain/remediation/plan-result.ts';
 import {
   alignRevisionCase,
   binaryFactsWith,

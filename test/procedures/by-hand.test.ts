@@ -4,9 +4,9 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import type { RunType } from '../../src/domain/enums/operation-names.ts';
-import type { ShellCommand } from '../../src/domain/message-params/shell-command.ts';
-import { buildRequest } from '../../src/domain/message-params/operations.ts';
+import type { RunType } from '../../src/domain/common/operation-names.ts';
+import type { ShellCommand } from '../../src/domain/remediation/shell-command.ts';
+import { buildRequest } from '../../src/domain/plan/operations/requests.ts';
 import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
 import { getPackaging, SNAP_LXD } from '../../src/domain/observation/packaging.ts';
 import { DAY_MS } from '../../src/domain/time/units.ts';

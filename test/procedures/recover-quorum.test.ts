@@ -1,7 +1,7 @@
 /** Tests what `recover --dead` plans and refuses, its gates, its verification, and what it says when it ends early. */
 import { describe, expect, test } from 'vitest';
 import { requireMemberName } from '../../src/domain/common/ids.ts';
-import { formatNextCommand } from '../../src/domain/finding/remediation.ts';
+import { formatNextCommand } from '../../src/domain/remediation/next-command.ts';
 import type { ConnectionResult, MemberFacts, RaftNode } from '../../src/domain/observation/observation.ts';
 import type { RaftLog } from '../../src/domain/observation/raft-log.ts';
 import { listUnmetConditions } from '../../src/procedures/index.ts';

@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { requireMemberName } from '../../src/domain/common/ids.ts';
 import { ok } from '../../src/domain/common/result.ts';
-import type { OperationRequest } from '../../src/domain/message-params/operations.ts';
+import type { OperationRequest } from '../../src/domain/plan/operations/requests.ts';
 import type { MaintenanceObservation, RunningOperation } from '../../src/domain/observation/maintenance-facts.ts';
 import type { ClusterObservation, MemberFacts } from '../../src/domain/observation/observation.ts';
 import { getStoredFacts, listChangedPlanFacts } from '../../src/domain/plan/plan-facts.ts';

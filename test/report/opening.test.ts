@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import type { Incident } from '../../src/domain/incident/incident.ts';
 import type { ReportSubject } from '../../src/domain/incident/report-subject.ts';
-import { toInstanceGroup, type InstanceImpact } from '../../src/domain/message-params/impact.ts';
+import { toInstanceGroup, type InstanceImpact } from '../../src/domain/cluster/impact.ts';
 import type { Run } from '../../src/domain/run/run.ts';
 import type { TimelineEntry } from '../../src/domain/timeline/timeline.ts';
 import { buildPostMortem, selectKeyEvents } from '../../src/messages/report/opening.ts';

@@ -2,7 +2,8 @@
 import { describe, expect, test } from 'vitest';
 import { requireMemberName } from '../../src/domain/common/ids.ts';
 import { buildSwimlanes, getOutageDuration, findOutages } from '../../src/domain/incident/swimlanes.ts';
-import type { MemberState, TimelineEntry } from '../../src/domain/timeline/timeline.ts';
+import type { TimelineEntry } from '../../src/domain/timeline/timeline.ts';
+import type { MemberState } from '../../src/domain/cluster/member-state.ts';
 import { buildReportImpact } from '../../src/messages/report/sections.ts';
 import { computeTicks, computePlotRange } from '../../src/report/svg/frame.ts';
 import { renderSvgReport } from '../../src/report/svg/chart.ts';

@@ -3,10 +3,10 @@
  * are collected on each scrape. Clusters and members that are no longer configured are not reported.
  */
 import { collectDefaultMetrics, Counter, Gauge, Histogram, Registry } from 'prom-client';
-import { RUN_TYPES, type RunType } from '../../domain/enums/operation-names.ts';
+import { RUN_TYPES, type RunType } from '../../domain/common/operation-names.ts';
 import type { Platform } from '../../domain/common/person.ts';
 import { isRunInProgress, isEnded, RUN_STATES, type RunState } from '../../domain/run/run.ts';
-import { MEMBER_STATES } from '../../domain/timeline/timeline.ts';
+import { MEMBER_STATES } from '../../domain/cluster/member-state.ts';
 import type { AlertMetrics, ProbeMetrics, Metrics } from '../../ports/metrics.ts';
 
 /** Values that are collected on each scrape instead of being stored. */

@@ -9,7 +9,7 @@ import { basename, dirname, join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import type { IncidentId, RunId } from '../../domain/common/ids.ts';
 import { verifyChain, type ChainLink } from '../../domain/timeline/timeline-chain.ts';
-import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
+import type { RunEvent } from '../../domain/timeline/event-payloads.ts';
 import type { NewTimelineEntry } from '../../domain/timeline/timeline.ts';
 import { createArchiveFile } from './archive-file.ts';
 import type { Connection } from './connection.ts';

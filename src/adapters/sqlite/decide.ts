@@ -4,7 +4,7 @@
  * the button's single-use token as used. The caller has already authorized the user.
  */
 import type { Run } from '../../domain/run/run.ts';
-import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
+import type { RunEvent } from '../../domain/timeline/event-payloads.ts';
 import type { DecisionResult, Store } from '../../ports/store.ts';
 import { bumpRunCards } from './cards.ts';
 import type { Connection } from './connection.ts';

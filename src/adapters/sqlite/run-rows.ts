@@ -2,10 +2,10 @@
  * Maps runs to and from database rows. Queried fields are columns, the plan and compiled scripts are JSON, and steps
  * and approvals have their own tables. Callers are responsible for validating state transitions.
  */
-import type { RunType } from '../../domain/enums/operation-names.ts';
+import type { RunType } from '../../domain/common/operation-names.ts';
 import type { ClusterName, IncidentId, MemberName, RunId } from '../../domain/common/ids.ts';
-import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
-import type { StepNote } from '../../domain/message-params/run-details.ts';
+import type { RunEvent } from '../../domain/timeline/event-payloads.ts';
+import type { StepNote } from '../../domain/timeline/run-details.ts';
 import type { Plan } from '../../domain/plan/plan.ts';
 import type { CompiledStep } from '../../domain/plan/step.ts';
 import { parseLegacyExplanation, parseLegacyStepNote } from '../../domain/run/legacy-timeline-text.ts';

@@ -8,7 +8,7 @@ import { err, ok, type Result } from '../../domain/common/result.ts';
 import { buildExpiryEntry } from '../../domain/run/expiry.ts';
 import { transitionRun } from '../../domain/run/run-machine.ts';
 import { findBlockingRun, isDeferred, isEnded, OPEN_STATES, type Run, type RunState } from '../../domain/run/run.ts';
-import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
+import type { RunEvent } from '../../domain/timeline/event-payloads.ts';
 import { META_KEYS } from '../../ports/meta-keys.ts';
 import type { ActionRecord, DraftRun, StateChange, Store, RolledBackRun } from '../../ports/store.ts';
 import { addEntryText } from '../../messages/entries.ts';

@@ -5,16 +5,16 @@
 import { canonicalJson } from '../../domain/common/canonical-json.ts';
 import type { ClusterName, IncidentId, MemberName, RunId } from '../../domain/common/ids.ts';
 import type { FindingKind } from '../../domain/finding/finding-kinds.ts';
-import type { EntryPayload } from '../../domain/message-params/event-payloads.ts';
+import type { EntryPayload } from '../../domain/timeline/event-payloads.ts';
 import { computeEntryHash, GENESIS, type ChainLink } from '../../domain/timeline/timeline-chain.ts';
 import {
   pickExtras,
-  type MemberState,
   type NewTimelineEntry,
   type TimelineEntry,
   type TimelineExtras,
   type TimelineKind,
 } from '../../domain/timeline/timeline.ts';
+import type { MemberState } from '../../domain/cluster/member-state.ts';
 import { META_KEYS } from '../../ports/meta-keys.ts';
 import type { TimelineQuery } from '../../ports/store.ts';
 import { insertThreadReplies } from './cards.ts';

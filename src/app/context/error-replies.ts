@@ -1,8 +1,8 @@
 /** Renders and sends the two error replies that all command handlers share: refusals and problems. */
 import { problemData, problemMessage, refusalData, refusalMessage } from '../../chat/views/answers.ts';
-import type { RefusalCode } from '../../domain/enums/refusal-codes.ts';
+import type { RefusalCode } from '../../domain/finding/refusal-codes.ts';
 import type { Problem } from '../../domain/common/problem.ts';
-import type { Refusal } from '../../domain/plan/refusal.ts';
+import type { Refusal } from '../../domain/remediation/refusal.ts';
 import type { RenderedMessage } from '../../ports/chat.ts';
 import type { CommandContext } from './command-context.ts';
 import { getPackaging } from '../../domain/observation/packaging.ts';

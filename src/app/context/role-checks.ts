@@ -1,7 +1,7 @@
 /** Per-cluster role checks and the refusals that they produce. The rules are in `domain/policy`. */
 import type { RichText } from '../../domain/common/rich-text.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
-import type { Refusal, RefusalReason } from '../../domain/plan/refusal.ts';
+import type { Refusal, RefusalReason } from '../../domain/remediation/refusal.ts';
 import type { Person } from '../../domain/common/person.ts';
 import { authorize, mayView, type PolicyAction } from '../../domain/policy/policy.ts';
 import { toAccessRefusalReason, formatAccessDeniedHint } from '../../messages/access.ts';

@@ -1,7 +1,7 @@
 /** Builds timeline entries for the actions of users. */
 import type { ClusterName, RunId } from '../../domain/common/ids.ts';
 import { formatPerson } from '../../domain/common/person.ts';
-import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
+import type { RunEvent } from '../../domain/timeline/event-payloads.ts';
 import type { NewTimelineEntry, TimelineKind } from '../../domain/timeline/timeline.ts';
 import type { CommandContext } from './command-context.ts';
 import { formatOwnEvents } from '../../messages/runs/run.ts';

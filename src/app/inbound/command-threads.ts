@@ -2,7 +2,7 @@
  * Ties a command to threads: records the subject of each thread that it starts, and refuses it if it relies on a thread
  * whose cluster is unavailable.
  */
-import type { Refusal } from '../../domain/plan/refusal.ts';
+import type { Refusal } from '../../domain/remediation/refusal.ts';
 import { formatClusterNotConfigured } from '../../messages/answers/decisions.ts';
 import { formatLeaveThreadHint } from '../../messages/answers/inbound.ts';
 import type { RenderedMessage } from '../../ports/chat.ts';

@@ -4,8 +4,8 @@
  * Invariant: a call is answered only by what a person does after it. That is an acknowledgment, or the request, approval
  * or resumption of a run that repairs the outage.
  */
-import { declaresDead } from '../../domain/enums/operation-names.ts';
-import { isRecovery } from '../../domain/enums/strategy-names.ts';
+import { declaresDead } from '../../domain/common/operation-names.ts';
+import { isRecovery } from '../../domain/common/strategy-names.ts';
 import type { Incident } from '../../domain/incident/incident.ts';
 import { isDeferred, type Run } from '../../domain/run/run.ts';
 import { isByLockstep, type TimelineEntry } from '../../domain/timeline/timeline.ts';

@@ -6,7 +6,7 @@ import { listFiringAlerts } from '../../domain/watch/watch-state.ts';
 import { parseLegacyFindingKey } from '../../domain/run/legacy-timeline-text.ts';
 import { FINDING_KINDS } from '../../domain/finding/finding-kinds.ts';
 import { getProblemTraits } from '../../domain/finding/problem-traits.ts';
-import { IMPACT_GROUPS } from '../../domain/message-params/impact.ts';
+import { IMPACT_GROUPS } from '../../domain/cluster/impact.ts';
 import { toProblemKey, type AffectedInstance } from '../../domain/observation/known-problems.ts';
 import { META_KEYS } from '../../ports/meta-keys.ts';
 import { EMPTY_RECORD, type OpenProblem, type ProblemRecord } from '../../domain/problems/record.ts';

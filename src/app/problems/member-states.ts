@@ -10,7 +10,8 @@ import type { ClusterObservation } from '../../domain/observation/observation.ts
 import type { Diagnosis, MemberAssessment } from '../../domain/diagnosis/types.ts';
 import { listOutages, listSightings } from '../../domain/problems/sightings.ts';
 import type { StateObservation } from '../../domain/run/state-observation.ts';
-import { buildOwnEntry, type MemberState, type NewTimelineEntry } from '../../domain/timeline/timeline.ts';
+import { buildOwnEntry, type NewTimelineEntry } from '../../domain/timeline/timeline.ts';
+import type { MemberState } from '../../domain/cluster/member-state.ts';
 import { formatMemberStateChange, formatRevisionChange } from '../../messages/probe-changes.ts';
 
 export interface MemberStateSnapshot {

@@ -9,7 +9,7 @@ import type { Packaging } from '../../domain/observation/packaging.ts';
 import type { Finding } from '../../domain/finding/finding.ts';
 import type { OpenProblem, ProblemRecord } from '../../domain/problems/record.ts';
 import type { ClusterName } from '../../domain/common/ids.ts';
-import type { InstanceImpact } from '../../domain/message-params/impact.ts';
+import type { InstanceImpact } from '../../domain/cluster/impact.ts';
 import type { EndedProblem } from '../../domain/problems/advance.ts';
 import { toProblemKey } from '../../domain/observation/known-problems.ts';
 import { listAccepted, hasExpired } from '../../domain/problems/acceptance.ts';

@@ -1,6 +1,7 @@
 /** Records a probe: advances the cluster's record of problems, and that of its incident, and commits them with their timeline entries. */
 import type { AppDeps } from '../context/deps.ts';
-import type { Diagnosis, Triage } from '../../domain/diagnosis/types.ts';
+import type { Diagnosis } from '../../domain/diagnosis/types.ts';
+import type { Triage } from '../../domain/remediation/triage.ts';
 import { STEP_TYPES } from '../../lxd/steps.ts';
 import { formatFindingTitle } from '../../messages/findings/index.ts';
 import { listStateObservations, type StateObservation } from '../../domain/run/state-observation.ts';

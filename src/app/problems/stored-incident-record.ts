@@ -12,7 +12,7 @@ import {
 } from '../../domain/incident/incident-record.ts';
 import type { Incident } from '../../domain/incident/incident.ts';
 import { readTimelineRecord } from '../../domain/incident/timeline-record.ts';
-import { IMPACT_GROUPS } from '../../domain/message-params/impact.ts';
+import { IMPACT_GROUPS } from '../../domain/cluster/impact.ts';
 import type { ProblemRecord } from '../../domain/problems/record.ts';
 import { META_KEYS } from '../../ports/meta-keys.ts';
 import type { MetaEntry, Store } from '../../ports/store.ts';

@@ -5,7 +5,7 @@
  */
 import * as z from 'zod';
 import { parseJson } from '../../domain/common/json.ts';
-import type { RunEventFields } from '../../domain/message-params/event-payloads.ts';
+import type { RunEventFields } from '../../domain/timeline/event-payloads.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import { listDeadMembers } from '../../domain/plan/plan.ts';
 import {

@@ -4,11 +4,11 @@
  */
 import { message, nextCommand, text } from '../../chat/build.ts';
 import { runData, runLineMessage } from '../../chat/views/run.ts';
-import type { RefusalCode } from '../../domain/enums/refusal-codes.ts';
+import type { RefusalCode } from '../../domain/finding/refusal-codes.ts';
 import { formatPerson } from '../../domain/common/person.ts';
 import { type RichText, lxdCommand } from '../../domain/common/rich-text.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
-import type { Refusal } from '../../domain/plan/refusal.ts';
+import type { Refusal } from '../../domain/remediation/refusal.ts';
 import { authorizeManualOverride, getRequester } from '../../domain/policy/policy.ts';
 import { requiresApprover } from '../../domain/run/manual-override.ts';
 import { isEnded, listOpenSteps, acceptsDecision, type Run } from '../../domain/run/run.ts';

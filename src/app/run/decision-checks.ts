@@ -4,7 +4,7 @@
  */
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import { includesNewInstances, listDeadMembers, requiresBreakGlass } from '../../domain/plan/plan.ts';
-import type { RefusalReason } from '../../domain/plan/refusal.ts';
+import type { RefusalReason } from '../../domain/remediation/refusal.ts';
 import {
   getApprovalAction,
   getRequester,

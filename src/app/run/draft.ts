@@ -5,8 +5,9 @@
 import type { RunId } from '../../domain/common/ids.ts';
 import { formatPerson, toPrincipal } from '../../domain/common/person.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
-import { requiresBreakGlass, type PlanResult } from '../../domain/plan/plan.ts';
-import type { Refusal } from '../../domain/plan/refusal.ts';
+import { requiresBreakGlass } from '../../domain/plan/plan.ts';
+import type { PlanResult } from '../../domain/remediation/plan-result.ts';
+import type { Refusal } from '../../domain/remediation/refusal.ts';
 import type { CompiledStep } from '../../domain/plan/step.ts';
 import { createRun } from '../../domain/run/new-run.ts';
 import { isScheduled, isPending, type Run } from '../../domain/run/run.ts';

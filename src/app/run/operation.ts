@@ -1,6 +1,6 @@
 /** Implements the commands that request an operation, such as `hold` and `restart`. */
-import { declaresDead, type Operation } from '../../domain/enums/operation-names.ts';
-import type { OperationRequest } from '../../domain/message-params/operations.ts';
+import { declaresDead, type Operation } from '../../domain/common/operation-names.ts';
+import type { OperationRequest } from '../../domain/plan/operations/requests.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import { planOperation } from '../../planner/plan-operation.ts';
 import { STEP_TYPES } from '../../lxd/steps.ts';

@@ -7,7 +7,7 @@ import { formatPerson, toPrincipal } from '../../domain/common/person.ts';
 import { getCanonicalPrincipal } from '../../domain/policy/policy.ts';
 import { listPauseReasons } from '../../domain/run/admission.ts';
 import { buildDecisionPrompt, type ApprovalRecord, type Run } from '../../domain/run/run.ts';
-import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
+import type { RunEvent } from '../../domain/timeline/event-payloads.ts';
 import {
   formatAlreadyApproved,
   formatNeedsAnotherApproval,

@@ -3,7 +3,7 @@
  * be rendered at any time. The record is written before the run, and is ignored if the run is never created.
  */
 import * as z from 'zod';
-import { STRATEGIES } from '../../domain/enums/strategy-names.ts';
+import { STRATEGIES } from '../../domain/common/strategy-names.ts';
 import type { RunId } from '../../domain/common/ids.ts';
 import { parseJson } from '../../domain/common/json.ts';
 import type { Alternative } from '../../domain/plan/plan.ts';

@@ -5,9 +5,9 @@
 import type { RunId } from '../../domain/common/ids.ts';
 import { ok } from '../../domain/common/result.ts';
 import { lxdCommand, unprefixedCommand } from '../../domain/common/rich-text.ts';
-import { isStrategy, type Strategy } from '../../domain/enums/strategy-names.ts';
+import { isStrategy, type Strategy } from '../../domain/common/strategy-names.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
-import type { Refusal } from '../../domain/plan/refusal.ts';
+import type { Refusal } from '../../domain/remediation/refusal.ts';
 import { listLockOwners, withoutPreemptedLocks, type PreemptedRun } from '../../domain/plan/take-over.ts';
 import { findFirstStepOperation } from '../../planner/remediation/first-step.ts';
 import type { ProbeResult } from '../../planner/inconclusive.ts';

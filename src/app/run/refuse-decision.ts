@@ -1,8 +1,8 @@
 /** Replies to denied decisions on a run, and records the attempts in the timeline and the run's thread. */
 import { type RichText, lxdCommand } from '../../domain/common/rich-text.ts';
-import type { RunEventFields } from '../../domain/message-params/event-payloads.ts';
+import type { RunEventFields } from '../../domain/timeline/event-payloads.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
-import type { RefusalReason } from '../../domain/plan/refusal.ts';
+import type { RefusalReason } from '../../domain/remediation/refusal.ts';
 import { isReplanRefused, type Run, isPending } from '../../domain/run/run.ts';
 import {
   formatAlreadyApproved,

@@ -6,11 +6,11 @@ import { planData, planDetailMessage, planMessage } from '../../chat/views/plan.
 import { requireRunId, type RunId } from '../../domain/common/ids.ts';
 import { formatPerson } from '../../domain/common/person.ts';
 import type { Diagnosis } from '../../domain/diagnosis/types.ts';
-import type { Operation, RunType } from '../../domain/enums/operation-names.ts';
+import type { Operation, RunType } from '../../domain/common/operation-names.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import { computePlanDigest } from '../../domain/plan/digest.ts';
 import type { Plan } from '../../domain/plan/plan.ts';
-import type { Refusal } from '../../domain/plan/refusal.ts';
+import type { Refusal } from '../../domain/remediation/refusal.ts';
 import type { CompiledStep } from '../../domain/plan/step.ts';
 import { findBlockingRun, OPEN_STATES, findPrecedingUpgrade } from '../../domain/run/run.ts';
 import type { ProbeResult } from '../../planner/inconclusive.ts';

@@ -33,7 +33,7 @@ import {
 import { listStopConfirmations } from '../../messages/cards/plan.ts';
 import { buildCommandActions, type CommandButton } from '../button-tokens/command-button.ts';
 import { deriveActionToken, type ButtonAction } from '../button-tokens/action-token.ts';
-import { declaresDead } from '../../domain/enums/operation-names.ts';
+import { declaresDead } from '../../domain/common/operation-names.ts';
 
 interface RunButton extends Omit<Action, 'token'> {
   readonly meaning: ButtonAction;

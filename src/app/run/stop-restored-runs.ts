@@ -5,7 +5,7 @@
  */
 import { hasSentChange, listPauseReasons } from '../../domain/run/admission.ts';
 import { buildReplanAdvice, type Run } from '../../domain/run/run.ts';
-import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
+import type { RunEvent } from '../../domain/timeline/event-payloads.ts';
 import { STEP_TYPES } from '../../lxd/steps.ts';
 import { META_KEYS } from '../../ports/meta-keys.ts';
 import type { StateChange, Store } from '../../ports/store.ts';

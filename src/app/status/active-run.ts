@@ -1,5 +1,5 @@
 /** Finds the run that the advice of `status`, `explain` and `check` has to take into account. */
-import type { ActiveRun } from '../../domain/message-params/actions.ts';
+import type { ActiveRun } from '../../domain/plan/actions.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import { findClosedWindow, isExpired, listRemainingApprovers } from '../../domain/policy/policy.ts';
 import { findApprovalRequest } from '../../domain/run/admission.ts';

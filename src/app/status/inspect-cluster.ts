@@ -11,7 +11,7 @@ import type { ProbeAttempt } from '../../messages/cards/status.ts';
 import type { CommandContext } from '../context/command-context.ts';
 import type { AppDeps } from '../context/deps.ts';
 import { probeCluster, type ProbePolicy, REPORT_POLICY } from './probe-cluster.ts';
-import type { Triage } from '../../domain/diagnosis/types.ts';
+import type { Triage } from '../../domain/remediation/triage.ts';
 import { recordProbeIfPossible } from '../problems/record-probe.ts';
 
 export interface ClusterInspection {

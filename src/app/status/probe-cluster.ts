@@ -1,5 +1,5 @@
 /** Probes and diagnoses a cluster for a command, and retries while the result is inconclusive. Probes are read-only. */
-import type { RefusalCode } from '../../domain/enums/refusal-codes.ts';
+import type { RefusalCode } from '../../domain/finding/refusal-codes.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import type { ClusterObservation, MemberObservation } from '../../domain/observation/observation.ts';
 import { isProbeIncomplete, isRefusalInconclusive, type ProbeResult } from '../../planner/inconclusive.ts';
@@ -8,7 +8,7 @@ import { RUN_PROBE_TIMEOUT_MS } from '../../engine/reprobe.ts';
 import { PROBE_TIMEOUT_MS } from '../../probe/prober.ts';
 import type { CommandContext } from '../context/command-context.ts';
 import type { AppDeps } from '../context/deps.ts';
-import type { Triage } from '../../domain/diagnosis/types.ts';
+import type { Triage } from '../../domain/remediation/triage.ts';
 
 export interface ProbePolicy {
   /** Timeout for one probe of one member. */

@@ -2,13 +2,14 @@
  * Implements `status` and `explain`, which probe clusters and report their health, and builds the buttons on their
  * cards.
  */
-import { findPerformingCommand } from '../../domain/finding/remediation-step.ts';
+import { findPerformingCommand } from '../../domain/remediation/remediation-step.ts';
 import type { Message, Action } from '../../chat/message.ts';
 import { explanationData, explanationMessage, THREAD_DEPTH, FULL_DEPTH } from '../../chat/views/explanation.ts';
 import { commandsAfterExplanation, commandsAfterStatus } from '../../chat/views/next-commands.ts';
 import { historyMessage } from '../../chat/views/status-history.ts';
 import { statusData, statusMessage } from '../../chat/views/status.ts';
-import type { Diagnosis, Triage } from '../../domain/diagnosis/types.ts';
+import type { Diagnosis } from '../../domain/diagnosis/types.ts';
+import type { Triage } from '../../domain/remediation/triage.ts';
 import { computeHistory } from '../../domain/watch/availability.ts';
 import { selectClusters } from '../context/cluster-lookup.ts';
 import type { CommandContext } from '../context/command-context.ts';

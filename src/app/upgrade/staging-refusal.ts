@@ -4,7 +4,7 @@ import { groupBy } from '../../domain/common/group-by.ts';
 import { areEquivalentBuilds, getPlatform, matchesPackageVersion } from '../../domain/observation/package-version.ts';
 import { getPackaging } from '../../domain/observation/packaging.ts';
 import type { StagingStatus } from '../../domain/observation/snap-updates.ts';
-import type { Refusal } from '../../domain/plan/refusal.ts';
+import type { Refusal } from '../../domain/remediation/refusal.ts';
 import { formatFixAndRetryHint, formatStagedMismatch } from '../../messages/answers/upgrade.ts';
 import { formatStagingFailure } from '../../messages/staging.ts';
 import { buildClusterRefusal } from '../context/role-checks.ts';

@@ -4,15 +4,15 @@
  */
 import { abortedMessage, previewMessage, stagedMessage, stagingMessage } from '../../chat/views/staging.ts';
 import { listStaleEntries } from '../../domain/diagnosis/health.ts';
-import type { RefusalCode } from '../../domain/enums/refusal-codes.ts';
+import type { RefusalCode } from '../../domain/finding/refusal-codes.ts';
 import { type MemberName, requireRunId, type RunId } from '../../domain/common/ids.ts';
 import { lxdCommand } from '../../domain/common/rich-text.ts';
 import type { UpgradePreviewData } from '../../json/data.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import { getPackaging, type Packaging } from '../../domain/observation/packaging.ts';
 import type { StagingStatus } from '../../domain/observation/snap-updates.ts';
-import type { PlanResult } from '../../domain/plan/plan.ts';
-import type { Refusal, RefusalReason } from '../../domain/plan/refusal.ts';
+import type { PlanResult } from '../../domain/remediation/plan-result.ts';
+import type { Refusal, RefusalReason } from '../../domain/remediation/refusal.ts';
 import type { ProbeResult } from '../../planner/inconclusive.ts';
 import { planRecovery } from '../../planner/index.ts';
 import { markRepair } from '../../planner/repair.ts';

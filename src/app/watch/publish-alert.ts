@@ -6,7 +6,7 @@ import { getFindingTraits } from '../../domain/finding/finding-kinds.ts';
 import type { Finding } from '../../domain/finding/finding.ts';
 import { takeProblems } from '../../domain/incident/incident-record.ts';
 import { type Incident, type IncidentSeverity, isMoreSevere } from '../../domain/incident/incident.ts';
-import type { WatchEvent } from '../../domain/message-params/event-payloads.ts';
+import type { WatchEvent } from '../../domain/timeline/event-payloads.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
 import type { Run } from '../../domain/run/run.ts';

@@ -4,10 +4,10 @@
  */
 import { assertNever } from '../../domain/common/assert-never.ts';
 import { isNote } from '../../domain/finding/checks.ts';
-import { findLastCommand, findPerformingCommand } from '../../domain/finding/remediation-step.ts';
-import { formatNextCommand } from '../../domain/finding/remediation.ts';
+import { findLastCommand, findPerformingCommand } from '../../domain/remediation/remediation-step.ts';
+import { formatNextCommand } from '../../domain/remediation/next-command.ts';
 import { listProblemRows } from '../../domain/incident/problem-rows.ts';
-import type { WatchEvent } from '../../domain/message-params/event-payloads.ts';
+import type { WatchEvent } from '../../domain/timeline/event-payloads.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
 import { isAcceptable, nameWarnings } from '../../domain/problems/acceptance.ts';

@@ -1,6 +1,6 @@
 /** Short replies: refusals, errors and version check results. Each gives a reason and a next step. */
 import type { CheckData, ProblemData, RefusalData } from '../../json/data.ts';
-import type { Refusal } from '../../domain/plan/refusal.ts';
+import type { Refusal } from '../../domain/remediation/refusal.ts';
 import type { Problem } from '../../domain/common/problem.ts';
 import { takeFitting, MAX_CARD_LINES } from '../budget.ts';
 import { fields, heading, message, nextStepBlock, people, text } from '../build.ts';

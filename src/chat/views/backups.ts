@@ -1,6 +1,6 @@
 /** Lists the backups that a run left on its members: path, size, checksum and whether they are restorable. */
 import type { BackupData } from '../../json/data.ts';
-import type { StepNote } from '../../domain/message-params/run-details.ts';
+import type { StepNote } from '../../domain/timeline/run-details.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { BACKUP_TABLE } from '../../messages/cards/run.ts';
 import { isoTime } from '../../messages/cards/values.ts';

@@ -1,5 +1,5 @@
 /** The check matrix of the explanation: every check on every member, with equal members folded into one column. */
-import { CHECK_IDS } from '../../domain/enums/check-ids.ts';
+import { CHECK_IDS } from '../../domain/finding/check-ids.ts';
 import type { CheckResult, MemberChecks } from '../../domain/finding/checks.ts';
 import type { MemberChecksData } from '../../json/data.ts';
 import { getCheckLabels, CHECK_MATRIX } from '../../messages/cards/status.ts';

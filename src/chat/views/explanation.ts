@@ -3,7 +3,7 @@
  * order of those steps. `status` posts a short version in its thread, and `explain` replies with the full
  * version. Evidence from members is shown only in code blocks.
  */
-import { findNextStep, type RemediationStep } from '../../domain/finding/remediation-step.ts';
+import { findNextStep, type RemediationStep } from '../../domain/remediation/remediation-step.ts';
 import type { ExplanationData } from '../../json/data.ts';
 import type { Evidence, Finding } from '../../domain/finding/finding.ts';
 import { formatFindingCause, formatFindingTitle } from '../../messages/findings/index.ts';
@@ -17,12 +17,12 @@ import { checkMatrixBlocks, checksData } from './checks.ts';
 import { linkTableBlocks } from './links.ts';
 import { formatInstructions, remediationData, stepBlocks } from './remediation.ts';
 import { getDiagnosisTone } from './status.ts';
-import type { ActiveRun } from '../../domain/message-params/actions.ts';
+import type { ActiveRun } from '../../domain/plan/actions.ts';
 import { formatActiveRun } from '../../messages/actions.ts';
 import { EXPLANATION_CARD, STATUS_CARD } from '../../messages/cards/status.ts';
 import { formatStepOrder, REMEDIATION_CARD } from '../../messages/remediation-steps.ts';
 import { getUrgency } from '../../domain/finding/checks.ts';
-import type { Triage } from '../../domain/diagnosis/types.ts';
+import type { Triage } from '../../domain/remediation/triage.ts';
 import { getPackaging, type Packaging } from '../../domain/observation/packaging.ts';
 
 /** Maximum number of evidence lines and API extension names shown per finding. */

@@ -5,7 +5,7 @@
 import { toDisplayName } from '../../domain/common/person.ts';
 import type { Incident } from '../../domain/incident/incident.ts';
 import type { Run } from '../../domain/run/run.ts';
-import type { MemberState } from '../../domain/timeline/timeline.ts';
+import type { MemberState } from '../../domain/cluster/member-state.ts';
 import { divider, heading, message, mono, note, strong, text, time } from '../build.ts';
 import type { Action, Block, Message, Tone } from '../message.ts';
 import { formatDuration } from '../../text/time.ts';

@@ -1,7 +1,7 @@
 /** The incident card, the reply to an incident command, the incident list, and their JSON data. */
-import { declaresDead } from '../../domain/enums/operation-names.ts';
+import { declaresDead } from '../../domain/common/operation-names.ts';
 import { toDisplayName } from '../../domain/common/person.ts';
-import type { InstanceImpact } from '../../domain/message-params/impact.ts';
+import type { InstanceImpact } from '../../domain/cluster/impact.ts';
 import { formatImpact, formatPastImpact } from '../../messages/impact.ts';
 import type { IncidentData, IncidentsData } from '../../json/data.ts';
 import { assertNever } from '../../domain/common/assert-never.ts';

@@ -1,7 +1,7 @@
 /** Chooses the commands to suggest after `status` and `explain`, based on the first step of the remediation list. */
-import { formatNextCommand } from '../../domain/finding/remediation.ts';
-import type { ActiveRun } from '../../domain/message-params/actions.ts';
-import type { Triage } from '../../domain/diagnosis/types.ts';
+import { formatNextCommand } from '../../domain/remediation/next-command.ts';
+import type { ActiveRun } from '../../domain/plan/actions.ts';
+import type { Triage } from '../../domain/remediation/triage.ts';
 
 type Advice = Pick<Triage, 'findings' | 'remediation'>;
 

@@ -1,7 +1,7 @@
 /** The `ok-to-stop` card and its JSON data: the verdict, the reasons against a stop, and the checks that passed. */
 import type { OkToStopData } from '../../json/data.ts';
 import { getBlockerCheck } from '../../domain/maintenance/stop-gate.ts';
-import type { StopAssessment, StopBlocker, StopCheck } from '../../domain/message-params/stop-gate.ts';
+import type { StopAssessment, StopBlocker, StopCheck } from '../../domain/maintenance/stop-results.ts';
 import type { MaintenanceFacts } from '../../domain/observation/maintenance-facts.ts';
 import { OK_TO_STOP_CARD } from '../../messages/cards/ok-to-stop.ts';
 import {

@@ -19,9 +19,9 @@ import { getUrgency } from '../../domain/finding/checks.ts';
 import type { Tone, Block, Message, Action } from '../message.ts';
 import type { Incident } from '../../domain/incident/incident.ts';
 import type { Finding } from '../../domain/finding/finding.ts';
-import type { Triage } from '../../domain/diagnosis/types.ts';
-import type { ActiveRun } from '../../domain/message-params/actions.ts';
-import type { InstanceImpact } from '../../domain/message-params/impact.ts';
+import type { Triage } from '../../domain/remediation/triage.ts';
+import type { ActiveRun } from '../../domain/plan/actions.ts';
+import type { InstanceImpact } from '../../domain/cluster/impact.ts';
 
 export interface ClusterSummary {
   readonly diagnosis: Triage;

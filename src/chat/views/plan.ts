@@ -3,8 +3,8 @@
  * rollback, approvers and expiry time.
  */
 import { toDisplayName } from '../../domain/common/person.ts';
-import type { StepParams } from '../../domain/enums/step-kinds.ts';
-import { isBreakGlass } from '../../domain/enums/strategy-names.ts';
+import type { StepParams } from '../../domain/plan/step-kinds.ts';
+import { isBreakGlass } from '../../domain/common/strategy-names.ts';
 import type { PlanData } from '../../json/data.ts';
 import {
   listDeadMembers,
@@ -51,7 +51,7 @@ import {
   type Part,
 } from '../build.ts';
 import type { Action, Block, Message, Tone } from '../message.ts';
-import { formatRequestCommand } from '../../domain/message-params/operations.ts';
+import { formatRequestCommand } from '../../domain/plan/operations/requests.ts';
 import type { UpgradeCardContext } from '../../procedures/procedure.ts';
 import { getPackaging } from '../../domain/observation/packaging.ts';
 

@@ -5,10 +5,10 @@ import {
   listResolvedKinds,
   type Choice,
   type RemediationStep,
-} from '../../domain/finding/remediation-step.ts';
-import { formatNextCommand } from '../../domain/finding/remediation.ts';
+} from '../../domain/remediation/remediation-step.ts';
+import { formatNextCommand } from '../../domain/remediation/next-command.ts';
 import type { RemediationStepData } from '../../json/data.ts';
-import type { ManualStep, MemberCommand } from '../../domain/message-params/shell-command.ts';
+import type { ManualStep, MemberCommand } from '../../domain/remediation/shell-command.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
 import {
   isShort,

@@ -60,7 +60,7 @@ import {
 import type { Action, Block, Message, Tone } from '../message.ts';
 import { backupBlocks, listBackups } from './backups.ts';
 import { approvalCardBlocks, commandBlocks, type ListStepSql, type PlanView } from './plan.ts';
-import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
+import type { RunEvent } from '../../domain/timeline/event-payloads.ts';
 import { formatExcludedFollowUp } from '../../procedures/shared/effect-messages.ts';
 import type { FollowUp } from '../../procedures/procedure.ts';
 import { getMessages } from '../../procedures/index.ts';

@@ -10,13 +10,14 @@ import {
   listSlowHosts,
   listStaleEntries,
 } from '../../domain/diagnosis/health.ts';
-import type { Diagnosis, MemberAssessment, Triage } from '../../domain/diagnosis/types.ts';
+import type { Diagnosis, MemberAssessment } from '../../domain/diagnosis/types.ts';
+import type { Triage } from '../../domain/remediation/triage.ts';
 import { getShownPhase } from '../../domain/cluster/liveness.ts';
 import type { FindingKind } from '../../domain/finding/finding-kinds.ts';
 import { risksSecondCopy, type Finding } from '../../domain/finding/finding.ts';
 import { parseReleaseVersion } from '../../domain/observation/release.ts';
 import { formatPlainFindingTitle, formatFindingTitle } from '../../messages/findings/index.ts';
-import { hasImpact, NO_IMPACT, type InstanceImpact, type InstanceGroup } from '../../domain/message-params/impact.ts';
+import { hasImpact, NO_IMPACT, type InstanceImpact, type InstanceGroup } from '../../domain/cluster/impact.ts';
 import { formatImpact } from '../../messages/impact.ts';
 import { formatSilence } from '../../messages/findings/connectivity.ts';
 import { formatSlowHosts } from '../../messages/findings/incomplete-probe.ts';
@@ -38,7 +39,7 @@ import {
   type ProbeAttempt,
   formatUnchecked,
 } from '../../messages/cards/status.ts';
-import type { ActiveRun } from '../../domain/message-params/actions.ts';
+import type { ActiveRun } from '../../domain/plan/actions.ts';
 import { formatRunName, formatActiveRun } from '../../messages/actions.ts';
 import { getUrgency } from '../../domain/finding/checks.ts';
 import { getPackaging, type Packaging } from '../../domain/observation/packaging.ts';

@@ -1,6 +1,6 @@
 /** Builds the install script for a member from its settings, the member program and `install.sh`. */
 import { readFileSync } from 'node:fs';
-import type { StepGroup } from '../../domain/enums/step-groups.ts';
+import type { StepGroup } from '../../domain/plan/step-groups.ts';
 import { buildInstalledProgram } from '../../lxd/program.ts';
 import { formatScriptHeading } from '../../messages/cli/member-setup.ts';
 

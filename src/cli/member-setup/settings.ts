@@ -1,7 +1,7 @@
 /** Validates the options that `member-setup` and `init` share, and combines them with a cluster's configuration. */
 import { isIP } from 'node:net';
 import { err, ok, type Result } from '../../domain/common/result.ts';
-import { STEP_GROUPS, type StepGroup } from '../../domain/enums/step-groups.ts';
+import { STEP_GROUPS, type StepGroup } from '../../domain/plan/step-groups.ts';
 import { type AccessMode, type ClusterConfig, findLoginUser } from '../../domain/observation/cluster-config.ts';
 import { MEMBER_SETUP_ERRORS } from '../../messages/cli/member-setup.ts';
 import type { Hint } from '../../messages/hint.ts';

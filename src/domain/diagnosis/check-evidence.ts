@@ -2,7 +2,7 @@
  * Defines what proves each check, and which earlier checks that proof depends on. The absence of a finding proves
  * nothing. Why a check fails is decided by the rules in the other files of this folder.
  */
-import type { CheckId } from '../enums/check-ids.ts';
+import type { CheckId } from '../finding/check-ids.ts';
 import { isSupported, type ResourceFacts } from '../observation/observation.ts';
 import type { DiagnosisContext, ReachableMember } from './diagnosis-context.ts';
 import { getEffectiveCount, hasReachedLeader } from './versions/version-skew.ts';

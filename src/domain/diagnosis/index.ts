@@ -3,7 +3,7 @@
  * Each group of rules has its own file in this folder. This module runs them and evaluates the ladder of checks.
  * It reports `in-step` (healthy) only if every check passed on every member and there is nothing else to report.
  */
-import type { CheckId } from '../enums/check-ids.ts';
+import type { CheckId } from '../finding/check-ids.ts';
 import { getFindingCheck, listAffectedChecks, sortByCause, isNote } from '../finding/checks.ts';
 import { getFindingTraits } from '../finding/finding-kinds.ts';
 import { type Finding, createFinding } from '../finding/finding.ts';

@@ -4,7 +4,7 @@
  * that no finding accounts for gets a finding of its own.
  */
 import { memberNames, type MemberName } from '../common/ids.ts';
-import { CHECK_IDS, type CheckId } from '../enums/check-ids.ts';
+import { CHECK_IDS, type CheckId } from '../finding/check-ids.ts';
 import { type CheckResult, type MemberChecks, getFindingCheck, listAffectedChecks } from '../finding/checks.ts';
 import { getFindingTraits } from '../finding/finding-kinds.ts';
 import type { Finding } from '../finding/finding.ts';

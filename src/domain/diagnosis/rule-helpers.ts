@@ -4,10 +4,10 @@
  */
 import { type MemberName, memberNames } from '../common/ids.ts';
 import { type Evidence, createFinding, type Finding } from '../finding/finding.ts';
-import type { EvidenceParams } from '../message-params/evidence.ts';
+import type { EvidenceParams } from '../finding/evidence.ts';
 import { type FindingKind, getFindingTraits } from '../finding/finding-kinds.ts';
-import type { FindingData } from '../message-params/finding-params.ts';
-import type { InstalledBuild } from '../message-params/version-findings.ts';
+import type { FindingData } from '../finding/finding-params.ts';
+import type { InstalledBuild } from '../finding/version-findings.ts';
 import type { LogFact, MemberRow } from '../observation/observation.ts';
 import { parseReleaseVersion } from '../observation/release.ts';
 import {

@@ -2,14 +2,13 @@
  * The result types of a diagnosis: an assessment of each member, the chosen nodes table and the findings. The status
  * card, the planner and the JSON output read these types, so an unknown fact is always null, never a default value.
  */
+import type { InstanceGroup } from '../cluster/impact.ts';
 import type { MemberName } from '../common/ids.ts';
 import type { MemberChecks } from '../finding/checks.ts';
 import type { Finding } from '../finding/finding.ts';
-import type { NodesTable, DaemonPhase, MemberRow } from '../observation/observation.ts';
-import type { RemediationStep } from '../finding/remediation-step.ts';
+import type { KnownProblem } from '../observation/known-problems.ts';
+import type { DaemonPhase, MemberRow, NodesTable } from '../observation/observation.ts';
 import type { HasPackaging } from '../observation/packaging.ts';
-import type { InstanceGroup } from '../message-params/impact.ts';
-import type { ProblemId, KnownProblem } from '../observation/known-problems.ts';
 import type { PoolGap } from './storage/pool-state.ts';
 
 /**
@@ -100,11 +99,4 @@ export interface Diagnosis extends HasPackaging {
   readonly links?: readonly (readonly LinkState[])[];
   /** The open problems that are out of sight, and more severe than anything that counts and is in sight. */
   readonly unverified?: readonly KnownProblem[];
-}
-
-export interface Triage extends Diagnosis {
-  /** The cluster's one ordered list of things to do. Empty if there is nothing to do. */
-  readonly remediation: readonly RemediationStep[];
-  /** The accepted problems, in sight or not. Only `applyAcceptances` sets it. */
-  readonly accepted?: readonly (ProblemId & Pick<KnownProblem, 'accepted'>)[];
 }

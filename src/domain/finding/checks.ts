@@ -3,8 +3,8 @@
  * evaluates the checks.
  */
 import type { MemberName } from '../common/ids.ts';
-import { CHECK_IDS, type CheckId } from '../enums/check-ids.ts';
-import type { DeadHostState, FindingData } from '../message-params/finding-params.ts';
+import { CHECK_IDS, type CheckId } from './check-ids.ts';
+import type { DeadHostState, FindingData } from './finding-params.ts';
 import { FINDING_KINDS, type FindingKind, getFindingTraits, isFindingKind } from './finding-kinds.ts';
 import { risksSecondCopy, type Finding, type Severity } from './finding.ts';
 

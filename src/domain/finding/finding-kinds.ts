@@ -2,8 +2,8 @@
  * All finding kinds, and the traits that determine how each is handled. Findings of equal severity and check are
  * shown in the order of `FINDING_TRAITS`.
  */
-import type { CheckId } from '../enums/check-ids.ts';
-import type { RefusalCode } from '../enums/refusal-codes.ts';
+import type { CheckId } from './check-ids.ts';
+import type { RefusalCode } from './refusal-codes.ts';
 
 interface FindingTraits {
   /** The check that the finding belongs to, if any. `getFindingCheck` refines this by the finding's params. */

@@ -1,7 +1,7 @@
 /** A finding is one result of a diagnosis: a kind with its facts, and the evidence. The planner adds the advice. */
 import type { MemberName } from '../common/ids.ts';
-import type { EvidenceParams } from '../message-params/evidence.ts';
-import type { FindingData } from '../message-params/finding-params.ts';
+import type { EvidenceParams } from './evidence.ts';
+import type { FindingData } from './finding-params.ts';
 import type { ProblemId } from '../observation/known-problems.ts';
 
 export type Severity = 'info' | 'warning' | 'critical';

@@ -1,6 +1,6 @@
 /** Reads from an incident's timeline which instances a message has to name. */
-import type { ImpactEvent } from '../message-params/event-payloads.ts';
-import { IMPACT_GROUPS, type InstanceImpact } from '../message-params/impact.ts';
+import type { ImpactEvent } from '../timeline/event-payloads.ts';
+import { IMPACT_GROUPS, type InstanceImpact } from '../cluster/impact.ts';
 import { isByLockstep, type TimelineEntry } from '../timeline/timeline.ts';
 
 export function findImpact({ says }: TimelineEntry): ImpactEvent | undefined {

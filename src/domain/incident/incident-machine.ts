@@ -8,7 +8,7 @@
  */
 import { assertNever } from '../common/assert-never.ts';
 import { err, ok, type Result } from '../common/result.ts';
-import type { IncidentEvent } from '../message-params/event-payloads.ts';
+import type { IncidentEvent } from '../timeline/event-payloads.ts';
 import type { UnrenderedEntry } from '../timeline/timeline.ts';
 import {
   buildIncidentEntry,

@@ -4,7 +4,7 @@
  * unresolved incident, and later problems join it.
  */
 import type { ClusterName, IncidentId, RunId } from '../common/ids.ts';
-import type { IncidentEvent } from '../message-params/event-payloads.ts';
+import type { IncidentEvent } from '../timeline/event-payloads.ts';
 import type { Platform } from '../common/person.ts';
 import { TIMELINE_KINDS, type UnrenderedEntry } from '../timeline/timeline.ts';
 

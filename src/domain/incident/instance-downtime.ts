@@ -4,7 +4,7 @@
  * Invariant: an instance on a silent host only may have been down, until its host returns and its process shows.
  */
 import { groupCopies } from '../cluster/instances.ts';
-import { IMPACT_GROUPS, type ImpactGroup, type InstanceImpact } from '../message-params/impact.ts';
+import { IMPACT_GROUPS, type ImpactGroup, type InstanceImpact } from '../cluster/impact.ts';
 import { mayBeStopped, type AffectedInstance } from '../observation/known-problems.ts';
 import type { ClusterObservation } from '../observation/observation.ts';
 import { summarizeImpact } from '../problems/instances.ts';

@@ -10,7 +10,7 @@ import { type FindingKind, isAdvisory } from '../finding/finding-kinds.ts';
 import type { IncidentId } from '../common/ids.ts';
 import { DAY_MS } from '../time/units.ts';
 import { getReportedState, type TimelineEntry } from '../timeline/timeline.ts';
-import { hasImpact, NO_IMPACT } from '../message-params/impact.ts';
+import { hasImpact, NO_IMPACT } from '../cluster/impact.ts';
 import { findImpact } from './incident-impact.ts';
 import { isDownState } from './swimlanes.ts';
 import { getProblemTraits } from '../finding/problem-traits.ts';

@@ -4,7 +4,8 @@
  * previous state (`since`) and the probe that saw the new one, so both bounds are kept. Without a probe on one side,
  * there is only a lower bound.
  */
-import { getReportedState, type MemberState, type TimelineEntry } from '../timeline/timeline.ts';
+import { getReportedState, type TimelineEntry } from '../timeline/timeline.ts';
+import type { MemberState } from '../cluster/member-state.ts';
 import type { DurationRange } from '../time/units.ts';
 import { ONSET_MARGIN_MS, type ReportSubject, type TimeRange } from './report-subject.ts';
 

@@ -3,7 +3,7 @@
  * earlier, a run or a cluster. Entries have no subjects, and name only the first instances.
  */
 import { getProblemTraits } from '../finding/problem-traits.ts';
-import { IMPACT_GROUPS } from '../message-params/impact.ts';
+import { IMPACT_GROUPS } from '../cluster/impact.ts';
 import { toProblemKey } from '../observation/known-problems.ts';
 import type { TimelineEntry } from '../timeline/timeline.ts';
 import { findImpact } from './incident-impact.ts';

@@ -1,5 +1,5 @@
 /** Predicts what an evacuation does to each instance, as the daemons' `evacuateInstances` and `CanMigrate` decide it. */
-import type { Fate, StopCause } from '../message-params/stop-gate.ts';
+import type { Fate, StopCause } from './stop-results.ts';
 import type { InstanceDevice, MemberInstance, SchedulerMember, Workload } from '../observation/maintenance-facts.ts';
 import { type DaemonRules, LOCAL_DRIVERS, REFRESHABLE_DRIVERS } from '../observation/daemon-rules.ts';
 

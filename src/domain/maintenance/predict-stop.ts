@@ -13,7 +13,7 @@ import { type MemberName, memberNames } from '../common/ids.ts';
 import { type ClusterView, getClusterView, listConnected } from '../diagnosis/cluster-view.ts';
 import type { DiagnosisContext, MemberContext, ReachableMember } from '../diagnosis/diagnosis-context.ts';
 import { isDiskFull } from '../diagnosis/host/host.ts';
-import type { LinkEnds } from '../message-params/stop-gate.ts';
+import type { LinkEnds } from './stop-results.ts';
 import type { RaftNode } from '../observation/observation.ts';
 
 export interface StopForecast {

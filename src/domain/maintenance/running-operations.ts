@@ -6,7 +6,7 @@ import { getMemberTime } from '../cluster/freshness.ts';
 import { MAX_OPERATION_MS } from '../cluster/operations.ts';
 import type { MemberName } from '../common/ids.ts';
 import type { DiagnosisContext } from '../diagnosis/diagnosis-context.ts';
-import type { StopAssessment } from '../message-params/stop-gate.ts';
+import type { StopAssessment } from './stop-results.ts';
 import type { RunningOperation } from '../observation/maintenance-facts.ts';
 
 /** How long a gate waits for an idle moment. Every operation that it saw at first has ended by then, or is long. */

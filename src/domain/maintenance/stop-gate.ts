@@ -7,7 +7,7 @@ import { err } from '../common/result.ts';
 import type { DiagnosisContext, MemberContext } from '../diagnosis/diagnosis-context.ts';
 import { checkOwnPools, checkSilentPools, checkZfsAtBoot, noteUnmeasuredPools } from './storage-gate.ts';
 import { listUnusablePools } from '../diagnosis/storage/pools.ts';
-import type { Fate, StopAssessment, StopBlocker, StopCheck, StopNote } from '../message-params/stop-gate.ts';
+import type { Fate, StopAssessment, StopBlocker, StopCheck, StopNote } from './stop-results.ts';
 import type {
   InstanceRef,
   MaintenanceFacts,

@@ -3,7 +3,7 @@ import { memberNames, type MemberName } from '../common/ids.ts';
 import type { DiagnosisContext, ReachableMember } from '../diagnosis/diagnosis-context.ts';
 import { listPoolsInState, listUnmeasuredPools } from '../diagnosis/storage/pools.ts';
 import { assessZfsAtBoot } from '../diagnosis/storage/zfs-module.ts';
-import type { StopAssessment, StopBlocker, StopNote } from '../message-params/stop-gate.ts';
+import type { StopAssessment, StopBlocker, StopNote } from './stop-results.ts';
 import type { MemberInstance } from '../observation/maintenance-facts.ts';
 
 /** `affected` are the instances that would be stopped or moved. */

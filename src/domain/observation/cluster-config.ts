@@ -3,7 +3,7 @@
  */
 import type { ClusterName, MemberName } from '../common/ids.ts';
 import type { CHATS } from '../common/person.ts';
-import { OPERATIONS } from '../enums/operation-names.ts';
+import { OPERATIONS } from '../common/operation-names.ts';
 
 export interface Member {
   /** The name as shown by `lxc cluster list`. */

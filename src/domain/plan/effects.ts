@@ -8,7 +8,7 @@ import type {
   DowntimeParams,
   RollbackParams,
   PlanWarningParams,
-} from '../message-params/plan.ts';
+} from './plan-params.ts';
 
 /** The impact of a plan, which approvers review before they approve it. */
 export interface PlanEffects {

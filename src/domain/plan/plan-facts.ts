@@ -6,7 +6,7 @@
  */
 import { canonicalJson, sha256 } from '../common/canonical-json.ts';
 import type { Diagnosis, MemberAssessment } from '../diagnosis/types.ts';
-import type { PlanFact, ChangedFact } from '../message-params/plan.ts';
+import type { PlanFact, ChangedFact } from './plan-params.ts';
 import type { ClusterObservation, MemberFacts, MemberObservation } from '../observation/observation.ts';
 import { getLastKnown, isLive } from '../cluster/freshness.ts';
 

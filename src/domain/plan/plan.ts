@@ -3,19 +3,18 @@
  * and the steps within a stage run in parallel. `lxd/compile` turns each step into a shell script, which the plan's
  * digest also covers.
  */
-import { isOlderRelease } from '../observation/release.ts';
-import { type Strategy, isBreakGlass } from '../enums/strategy-names.ts';
 import type { ClusterName, IncidentId, MemberName, RunId } from '../common/ids.ts';
+import { declaresDead, type RunType } from '../common/operation-names.ts';
+import { isBreakGlass, type Strategy } from '../common/strategy-names.ts';
+import type { HasPackaging } from '../observation/packaging.ts';
+import { isOlderRelease } from '../observation/release.ts';
 import type { Baseline } from './baseline.ts';
-import type { PlanEffects, ExcludedMember, MemberAutostart, UpgradeFacts, RollbackTarget } from './effects.ts';
+import type { ExcludedMember, MemberAutostart, PlanEffects, RollbackTarget, UpgradeFacts } from './effects.ts';
+import { buildRequest, type PlannedOperation, type PlannedProcedure } from './operations/requests.ts';
 import type { StoredFacts } from './plan-facts.ts';
-import type { Refusal } from './refusal.ts';
+import type { DowngradeWarning } from './plan-params.ts';
 import type { PlanStage } from './step.ts';
 import type { PreemptedRun } from './take-over.ts';
-import { type RunType, declaresDead } from '../enums/operation-names.ts';
-import { type PlannedOperation, type PlannedProcedure, buildRequest } from '../message-params/operations.ts';
-import type { DowngradeWarning } from '../message-params/plan.ts';
-import type { HasPackaging } from '../observation/packaging.ts';
 
 interface MemberProgram {
   readonly member: MemberName;
@@ -96,19 +95,6 @@ export interface Alternative {
   /** Why the strategy is not possible or not recommended. */
   readonly why: string;
 }
-
-export type PlanResult =
-  | {
-      readonly kind: 'plan';
-      readonly plan: Plan;
-      readonly recommended: boolean;
-      readonly alternatives: readonly Alternative[];
-    }
-  | {
-      readonly kind: 'refusal';
-      readonly refusal: Refusal;
-      readonly alternatives: readonly Alternative[];
-    };
 
 /**
  * Whether the plan requires a break-glass approval, either because of its strategy or because it takes over from

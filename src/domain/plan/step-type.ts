@@ -2,9 +2,9 @@
  * The traits of a step type that the domain needs for planning, interpreting runs and verification. The step types are
  * defined with their scripts in `src/lxd/steps` and are passed in, so the domain contains no shell code.
  */
-import type { StepParams, StepKind } from '../enums/step-kinds.ts';
+import type { StepParams, StepKind } from './step-kinds.ts';
 import type { DaemonPhase, MemberFacts } from '../observation/observation.ts';
-import type { MemberState } from '../timeline/timeline.ts';
+import type { MemberState } from '../cluster/member-state.ts';
 import type { PlanStep, StepEffect } from './step.ts';
 
 export type StepParamsOf<K extends StepKind> = Extract<StepParams, { readonly kind: K }>;

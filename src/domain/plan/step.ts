@@ -1,7 +1,7 @@
 /**
  * The steps of a plan as they are stored and approved. A step is a step type with its parameters, run on one member.
  */
-import type { StepParams } from '../enums/step-kinds.ts';
+import type { StepParams } from './step-kinds.ts';
 import type { MemberName } from '../common/ids.ts';
 
 /**

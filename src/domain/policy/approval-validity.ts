@@ -8,7 +8,7 @@ import type { Person } from '../common/person.ts';
 import { getApprovalAction, authorize, getCanonicalPrincipal } from './policy.ts';
 import type { ApprovalRecord, Run } from '../run/run.ts';
 import type { ApprovalStatus } from '../run/admission.ts';
-import type { InvalidApprovalParams, InvalidationReason } from '../message-params/access.ts';
+import type { InvalidApprovalParams, InvalidationReason } from '../timeline/access-params.ts';
 
 export interface GivenApproval {
   readonly record: ApprovalRecord;

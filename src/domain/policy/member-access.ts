@@ -3,9 +3,9 @@
  * run. The members enforce their own policy regardless. Whatever a member has not reported counts as not allowed.
  */
 import { memberNames, type MemberName } from '../common/ids.ts';
-import { GROUP_BY_STEP, STEP_GROUPS, type StepGroup } from '../enums/step-groups.ts';
-import type { StepKind } from '../enums/step-kinds.ts';
-import type { AccessProblem } from '../message-params/member-access.ts';
+import { GROUP_BY_STEP, STEP_GROUPS, type StepGroup } from '../plan/step-groups.ts';
+import type { StepKind } from '../plan/step-kinds.ts';
+import type { AccessProblem } from '../plan/member-access.ts';
 import type { ClusterConfig } from '../observation/cluster-config.ts';
 import type { ClusterObservation, MemberObservation, ProgramFacts } from '../observation/observation.ts';
 import { groupBy } from '../common/group-by.ts';

@@ -6,16 +6,16 @@
  * Operators and approvers can also view. If roles are omitted, the configuration makes everyone a viewer and grants
  * nothing else, so the cluster is read-only.
  */
-import type { RefusalCode } from '../enums/refusal-codes.ts';
+import type { RefusalCode } from '../finding/refusal-codes.ts';
 import { assertNever } from '../common/assert-never.ts';
 import { isSameLogin, toPrincipal, type Person, type Platform } from '../common/person.ts';
-import type { AccessDenialParams } from '../message-params/access.ts';
+import type { AccessDenialParams } from '../timeline/access-params.ts';
 import type { ClusterConfig } from '../observation/cluster-config.ts';
 import { listDeadMembers, requiresBreakGlass, type Plan } from '../plan/plan.ts';
 import type { ApprovalRecord, Run } from '../run/run.ts';
 import { findNextOpening, isWithinWindow } from './change-window.ts';
-import { declaresDead } from '../enums/operation-names.ts';
-import { isRecovery } from '../enums/strategy-names.ts';
+import { declaresDead } from '../common/operation-names.ts';
+import { isRecovery } from '../common/strategy-names.ts';
 
 /** To `intervene` is to abort a run, acknowledge an incident or add a note. Operators and approvers may. */
 export type PolicyAction = 'view' | 'operate' | 'intervene' | 'approve' | 'break-glass';

@@ -10,7 +10,7 @@ import { toProblemKey, type ProblemId, type Acceptance, type KnownProblem } from
 import { isFindingKind, getFindingTraits } from '../finding/finding-kinds.ts';
 import type { Severity } from '../finding/finding.ts';
 import { getProblemTraits } from '../finding/problem-traits.ts';
-import type { Triage } from '../diagnosis/types.ts';
+import type { Triage } from '../remediation/triage.ts';
 
 export type AcceptanceEnd = 'expired' | 'worse';
 

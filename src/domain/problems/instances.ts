@@ -5,12 +5,7 @@
  */
 import { memberNames } from '../common/ids.ts';
 import { listUnlistedHosts, findAffectedInstances } from '../diagnosis/impact.ts';
-import {
-  toInstanceGroup,
-  type InstanceGroup,
-  type ImpactGroup,
-  type InstanceImpact,
-} from '../message-params/impact.ts';
+import { toInstanceGroup, type InstanceGroup, type ImpactGroup, type InstanceImpact } from '../cluster/impact.ts';
 import { hasLiveRead } from '../cluster/freshness.ts';
 import { groupCopies, readPlacement, toInstanceLabel, type Placement, toProcessName } from '../cluster/instances.ts';
 import { isReady } from '../cluster/liveness.ts';

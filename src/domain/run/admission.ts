@@ -3,8 +3,8 @@
  * itself is in `src/engine/admission/admit.ts`.
  */
 import { changesMember, type StepTraitsByKind } from '../plan/step-type.ts';
-import type { ApprovalCountParams } from '../message-params/access.ts';
-import type { RunEvent } from '../message-params/event-payloads.ts';
+import type { ApprovalCountParams } from '../timeline/access-params.ts';
+import type { RunEvent } from '../timeline/event-payloads.ts';
 import type { Run } from './run.ts';
 import { listRunSteps, mayHaveRun } from './steps.ts';
 

@@ -3,7 +3,7 @@
  * report both events relative to the end of their step, so their clocks need not be synchronized.
  */
 import type { Plan } from '../plan/plan.ts';
-import type { DowntimeCause } from '../message-params/plan.ts';
+import type { DowntimeCause } from '../plan/plan-params.ts';
 import type { Run, StepRecord } from './run.ts';
 
 /**

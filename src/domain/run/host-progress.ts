@@ -1,7 +1,7 @@
 /** Derives from the step records where each member stands in an evacuation, a restore or a rolling reboot. */
 import type { MemberName } from '../common/ids.ts';
-import type { StepKind } from '../enums/step-kinds.ts';
-import type { RunEvent } from '../message-params/event-payloads.ts';
+import type { StepKind } from '../plan/step-kinds.ts';
+import type { RunEvent } from '../timeline/event-payloads.ts';
 import type { Run, StepState } from './run.ts';
 import { getWorstStepState, listRunSteps, mayHaveRun, type RunStep } from './steps.ts';
 

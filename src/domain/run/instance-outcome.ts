@@ -1,9 +1,9 @@
 /** Compares what a plan says about each instance with the members' processes and the cluster's records. */
 import { groupCopies, readPlacement, toProcessName } from '../cluster/instances.ts';
 import { memberNames } from '../common/ids.ts';
-import type { RunEvent } from '../message-params/event-payloads.ts';
-import type { PlannedProcedure } from '../message-params/operations.ts';
-import type { InstanceFate } from '../message-params/stop-gate.ts';
+import type { RunEvent } from '../timeline/event-payloads.ts';
+import type { PlannedProcedure } from '../plan/operations/requests.ts';
+import type { InstanceFate } from '../maintenance/stop-results.ts';
 import type { InstanceRef } from '../observation/maintenance-facts.ts';
 import type { ClusterObservation } from '../observation/observation.ts';
 import { listSkippedMembers, readProcedure } from '../plan/plan.ts';

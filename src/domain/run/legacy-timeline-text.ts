@@ -4,8 +4,8 @@
  */
 import type { MemberName } from '../common/ids.ts';
 import { FINDING_KINDS, type FindingKind } from '../finding/finding-kinds.ts';
-import type { StepNote } from '../message-params/run-details.ts';
-import type { EntryPayload, RunEvent } from '../message-params/event-payloads.ts';
+import type { StepNote } from '../timeline/run-details.ts';
+import type { EntryPayload, RunEvent } from '../timeline/event-payloads.ts';
 import type { RunState } from './run.ts';
 import type { TimelineEntry, TimelineKind } from '../timeline/timeline.ts';
 

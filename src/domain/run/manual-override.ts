@@ -3,7 +3,7 @@
  * significant override requires an approver, and the run then ends as `accepted` instead of `succeeded`.
  */
 import type { MemberName, RunId } from '../common/ids.ts';
-import type { RunEvent } from '../message-params/event-payloads.ts';
+import type { RunEvent } from '../timeline/event-payloads.ts';
 import { findStepType, type StepTraitsByKind } from '../plan/step-type.ts';
 import { listOpenSteps, type Run, type StepRecord, type OperatorDecision } from './run.ts';
 

@@ -2,11 +2,11 @@
  * A run is the execution of a plan. This module defines its states and stored records. `run-machine.ts` defines the
  * transitions.
  */
-import type { RunType } from '../enums/operation-names.ts';
+import type { RunType } from '../common/operation-names.ts';
 import type { ClusterName, IncidentId, MemberName, RunId } from '../common/ids.ts';
-import type { RunEvent } from '../message-params/event-payloads.ts';
-import type { StepNote } from '../message-params/run-details.ts';
-import type { ActiveRun } from '../message-params/actions.ts';
+import type { RunEvent } from '../timeline/event-payloads.ts';
+import type { StepNote } from '../timeline/run-details.ts';
+import type { ActiveRun } from '../plan/actions.ts';
 import { isDowngrade, type Plan } from '../plan/plan.ts';
 import type { CompiledStep } from '../plan/step.ts';
 

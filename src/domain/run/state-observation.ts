@@ -5,7 +5,7 @@
 import type { MemberName } from '../common/ids.ts';
 import type { PlanStep } from '../plan/step.ts';
 import type { Run, StepRecord } from './run.ts';
-import type { MemberState } from '../timeline/timeline.ts';
+import type { MemberState } from '../cluster/member-state.ts';
 import { changesMember, findStepType, type StepTraitsByKind } from '../plan/step-type.ts';
 
 export interface StateObservation {

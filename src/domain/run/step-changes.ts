@@ -1,7 +1,7 @@
 /** What each kind of step changes. The table is total, so a new step does not compile until it says what it leaves. */
-import type { StepKind } from '../enums/step-kinds.ts';
-import type { RunEvent } from '../message-params/event-payloads.ts';
-import type { LeftChange } from '../message-params/run-details.ts';
+import type { StepKind } from '../plan/step-kinds.ts';
+import type { RunEvent } from '../timeline/event-payloads.ts';
+import type { LeftChange } from '../timeline/run-details.ts';
 import type { Run } from './run.ts';
 import { listRunSteps, mayHaveTakenEffect, type RunStep } from './steps.ts';
 

@@ -1,5 +1,5 @@
 /** What each kind of step means for the daemon and the problems of its member. */
-import type { StepKind } from '../enums/step-kinds.ts';
+import type { StepKind } from '../plan/step-kinds.ts';
 import type { Repair, RunEffect } from '../finding/problem-traits.ts';
 
 interface StepTraits {

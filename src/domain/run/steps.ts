@@ -1,7 +1,7 @@
 /** Joins a run's planned steps with their current records, and computes the run's progress through its stages. */
 import type { PlanStage, PlanStep } from '../plan/step.ts';
 import type { Run, StepRecord, StepState } from './run.ts';
-import type { StepKind } from '../enums/step-kinds.ts';
+import type { StepKind } from '../plan/step-kinds.ts';
 import type { MemberName } from '../common/ids.ts';
 
 /**

@@ -1,7 +1,7 @@
 /** Lists the changes that a run made on its members and has not reverted, according to its step records. */
-import type { StepKind } from '../enums/step-kinds.ts';
+import type { StepKind } from '../plan/step-kinds.ts';
 import type { MemberName } from '../common/ids.ts';
-import type { RunEvent } from '../message-params/event-payloads.ts';
+import type { RunEvent } from '../timeline/event-payloads.ts';
 import { getPackaging } from '../observation/packaging.ts';
 import { findPreviousRevision, type Plan } from '../plan/plan.ts';
 import { listHostLeftovers } from './host-progress.ts';

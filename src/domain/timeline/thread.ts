@@ -4,8 +4,8 @@
  */
 import { canonicalJson, sha256 } from '../common/canonical-json.ts';
 import type { Platform } from '../common/person.ts';
-import type { RefusalCode } from '../enums/refusal-codes.ts';
-import type { EntryPayload } from '../message-params/event-payloads.ts';
+import type { RefusalCode } from '../finding/refusal-codes.ts';
+import type { EntryPayload } from './event-payloads.ts';
 import { isByLockstep, type TimelineEntry, type TimelineKind } from './timeline.ts';
 
 /**

@@ -2,9 +2,10 @@
  * Timeline entry types. The timeline is append-only and hash-chained, and each entry has both an event time and a
  * recording time. `timeline-chain.ts` computes and verifies the chain.
  */
+import type { MemberState } from '../cluster/member-state.ts';
 import type { ClusterName, IncidentId, MemberName, RunId } from '../common/ids.ts';
 import type { FindingKind } from '../finding/finding-kinds.ts';
-import type { EntryPayload, IncidentEvent, RunEvent } from '../message-params/event-payloads.ts';
+import type { EntryPayload, IncidentEvent, RunEvent } from './event-payloads.ts';
 
 export const TIMELINE_KINDS = [
   'finding-appeared',
@@ -48,21 +49,6 @@ export type TimelineKind = (typeof TIMELINE_KINDS)[number];
 
 /** The prefix of a break-glass approval's text, which makes it stand out. */
 export const BREAK_GLASS_PREFIX = 'BREAK-GLASS';
-
-/**
- * The observed states of a member. `serving` means online. `patched` means that a patch file is in place and LXD has
- * not started since.
- */
-export const MEMBER_STATES = [
-  'serving',
-  'waiting',
-  'crash-looping',
-  'stopped',
-  'patched',
-  'unreachable',
-  'unknown',
-] as const;
-export type MemberState = (typeof MEMBER_STATES)[number];
 
 /** Optional entry fields. They are omitted rather than null, so that the hashes of older entries stay valid. */
 export interface TimelineExtras {

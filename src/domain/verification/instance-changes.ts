@@ -1,8 +1,8 @@
 /** What a run's steps report about the instances, and which of them its result names as changed meanwhile. */
 import { groupBy } from '../common/group-by.ts';
-import type { StepKind } from '../enums/step-kinds.ts';
-import type { RunEvent } from '../message-params/event-payloads.ts';
-import { INSTANCE_CHANGES, type InstanceChange } from '../message-params/run-details.ts';
+import type { StepKind } from '../plan/step-kinds.ts';
+import type { RunEvent } from '../timeline/event-payloads.ts';
+import { INSTANCE_CHANGES, type InstanceChange } from '../timeline/run-details.ts';
 import type { Run } from '../run/run.ts';
 import { type InstanceOutcome, traceInstances } from './instances.ts';
 import type { DaemonReadiness, InstanceEvidence } from './types.ts';

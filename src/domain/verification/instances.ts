@@ -4,7 +4,7 @@
  */
 import { groupCopies, fromProcessName, readPlacement, toProcessName } from '../cluster/instances.ts';
 import { type MemberName, memberNames } from '../common/ids.ts';
-import type { InstanceChange } from '../message-params/run-details.ts';
+import type { InstanceChange } from '../timeline/run-details.ts';
 import type { ClusterObservation, MemberFacts, RunningInstance } from '../observation/observation.ts';
 import type { InstanceAtStart, InstanceEvidence, UnmetCondition } from './types.ts';
 

@@ -4,7 +4,7 @@ import type { Diagnosis } from '../diagnosis/types.ts';
 import type { ClusterObservation } from '../observation/observation.ts';
 import type { Baseline } from '../plan/baseline.ts';
 import type { Plan } from '../plan/plan.ts';
-import type { UnmetCheckParams } from '../message-params/run-details.ts';
+import type { UnmetCheckParams } from '../timeline/run-details.ts';
 import type { StepTraitsByKind } from '../plan/step-type.ts';
 
 /** Values captured when the run starts, because they cannot be read later. They are stored with the run. */

@@ -3,10 +3,11 @@
  * rolling refresh is in progress. The assessment is stateless and depends only on the diagnosis.
  */
 import { listMembersWithoutQuorum, listStaleEntries } from '../diagnosis/health.ts';
-import type { MemberAssessment, Triage, UncheckedSource } from '../diagnosis/types.ts';
+import type { MemberAssessment, UncheckedSource } from '../diagnosis/types.ts';
+import type { Triage } from '../remediation/triage.ts';
 import { getFindingTraits, type FindingKind } from '../finding/finding-kinds.ts';
 import type { Finding, Severity } from '../finding/finding.ts';
-import { findNextStep, type RemediationStep } from '../finding/remediation-step.ts';
+import { findNextStep, type RemediationStep } from '../remediation/remediation-step.ts';
 import { type MemberName, memberNames } from '../common/ids.ts';
 import { getUrgency, isNote } from '../finding/checks.ts';
 import { isAnnounced, type RunScope } from './run-scope.ts';

@@ -38,7 +38,7 @@ import {
   type IncidentVerdict,
   type TrackedIncident,
 } from '../incident/incident-record.ts';
-import type { InstanceImpact } from '../message-params/impact.ts';
+import type { InstanceImpact } from '../cluster/impact.ts';
 import { toProblemKey } from '../observation/known-problems.ts';
 import { listAccepted } from '../problems/acceptance.ts';
 import { summarizeImpact } from '../problems/instances.ts';

@@ -3,7 +3,8 @@
  * time counts as unknown: between two probes with different results, before the first probe, and during gaps.
  */
 import { getFindingTraits } from '../finding/finding-kinds.ts';
-import { getReportedState, type MemberState, type TimelineEntry } from '../timeline/timeline.ts';
+import { getReportedState, type TimelineEntry } from '../timeline/timeline.ts';
+import type { MemberState } from '../cluster/member-state.ts';
 import type { HealthPeriod } from '../problems/record.ts';
 
 const DOWN_STATES: ReadonlySet<MemberState> = new Set(['waiting', 'crash-looping', 'stopped', 'patched']);

@@ -6,7 +6,7 @@ import type { MemberName } from '../common/ids.ts';
 import { isRunInProgress, type Run } from '../run/run.ts';
 import { getStepTraits } from '../run/step-traits.ts';
 import { listRunSteps, type RunStep } from '../run/steps.ts';
-import { isStrategy } from '../enums/strategy-names.ts';
+import { isStrategy } from '../common/strategy-names.ts';
 import { listDeadMembers } from '../plan/plan.ts';
 import { getFindingTraits } from '../finding/finding-kinds.ts';
 import { getProblemTraits, RUN_EFFECTS, type RunEffect } from '../finding/problem-traits.ts';

@@ -5,7 +5,7 @@
  * have alone, and gets a card of its own as soon as it differs from the rest.
  */
 import { MINUTE_MS } from '../time/units.ts';
-import type { MemberState } from '../timeline/timeline.ts';
+import type { MemberState } from '../cluster/member-state.ts';
 import type { ProblemRecord } from '../problems/record.ts';
 
 export interface SharedOutage {

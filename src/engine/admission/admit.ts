@@ -14,7 +14,7 @@ import { findStepType } from '../../domain/plan/step-type.ts';
 import { hasSentChange } from '../../domain/run/admission.ts';
 import { isScheduled, type Run } from '../../domain/run/run.ts';
 import { listRunSteps } from '../../domain/run/steps.ts';
-import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
+import type { RunEvent } from '../../domain/timeline/event-payloads.ts';
 import type { NewTimelineEntry } from '../../domain/timeline/timeline.ts';
 import { buildStartRecord } from '../../domain/verification/index.ts';
 import { STEP_TYPES } from '../../lxd/steps.ts';

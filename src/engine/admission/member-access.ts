@@ -2,8 +2,8 @@
  * The part of the pre-start admission check that confirms that the cluster's access mode and the members' policies
  * allow the run's remaining steps. Both can change after a plan was approved.
  */
-import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
-import type { AccessProblem } from '../../domain/message-params/member-access.ts';
+import type { RunEvent } from '../../domain/timeline/event-payloads.ts';
+import type { AccessProblem } from '../../domain/plan/member-access.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import { listSkippedMembers } from '../../domain/plan/plan.ts';
 import { buildReadOnlyProblem, findAccessProblems, isReadOnly } from '../../domain/policy/member-access.ts';

@@ -6,7 +6,7 @@ import { computePlanDigest } from '../../domain/plan/digest.ts';
 import { checkChangeWindow } from '../../domain/policy/policy.ts';
 import type { ApprovalScope } from '../../domain/run/admission.ts';
 import { type Run, isEnded } from '../../domain/run/run.ts';
-import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
+import type { RunEvent } from '../../domain/timeline/event-payloads.ts';
 import type { RunContext } from '../run-context.ts';
 import { checkAccessMode } from './member-access.ts';
 

@@ -4,8 +4,8 @@
  */
 import { canonicalJson } from '../../domain/common/canonical-json.ts';
 import type { MemberName } from '../../domain/common/ids.ts';
-import type { PlanChangeParams } from '../../domain/message-params/run-details.ts';
-import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
+import type { PlanChangeParams } from '../../domain/timeline/run-details.ts';
+import type { RunEvent } from '../../domain/timeline/event-payloads.ts';
 import { findProcedureMismatch, findPlanMismatch } from '../../planner/remaining-steps.ts';
 import { isRepeatRefused, mayRowsBeStale, revalidatePlan } from '../../planner/revalidate.ts';
 import { hasSentChange } from '../../domain/run/admission.ts';

@@ -1,6 +1,6 @@
 /** Collects the evidence on which a rollout is decided, and holds a scheduled upgrade back without it. */
 import type { ClusterName } from '../../domain/common/ids.ts';
-import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
+import type { RunEvent } from '../../domain/timeline/event-payloads.ts';
 import { getPackaging } from '../../domain/observation/packaging.ts';
 import { isDowngrade } from '../../domain/plan/plan.ts';
 import type { Run } from '../../domain/run/run.ts';

@@ -3,7 +3,7 @@
  * of the start, but takes no lock and ends no run: the run is decided at its start.
  */
 import type { ClusterName } from '../../domain/common/ids.ts';
-import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
+import type { RunEvent } from '../../domain/timeline/event-payloads.ts';
 import { findStartBlock, isRunInProgress, type Run } from '../../domain/run/run.ts';
 import { DAY_MS, MINUTE_MS } from '../../domain/time/units.ts';
 import { isLasting } from '../../planner/rollout.ts';

@@ -3,7 +3,7 @@
  * preparations, and releases the lease. The only steps sent are the plan's own approved `remove-patch`, `defer-healing`
  * and `tidy-upgrade` steps. A patch file is deleted only if it has this run's header.
  */
-import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
+import type { RunEvent } from '../../domain/timeline/event-payloads.ts';
 import { isPartlyInstalled, listCleanupLeftovers } from '../../domain/run/unreverted-changes.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { listRunSteps, mayHaveRun, type RunStep } from '../../domain/run/steps.ts';

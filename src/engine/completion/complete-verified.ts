@@ -1,8 +1,8 @@
 /** Completes a verified run: prunes old backups, cleans up on the members, and records the result in one commit. */
-import { findPerformingCommand } from '../../domain/finding/remediation-step.ts';
-import { buildNextCommand } from '../../domain/finding/remediation.ts';
+import { findPerformingCommand } from '../../domain/remediation/remediation-step.ts';
+import { buildNextCommand } from '../../domain/remediation/next-command.ts';
 import { formatStepTitle } from '../../messages/remediation-steps.ts';
-import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
+import type { RunEvent } from '../../domain/timeline/event-payloads.ts';
 import { findDowngradeWarning, listSkippedMembers, type Plan, restoresHealing } from '../../domain/plan/plan.ts';
 import { compareInstances, readAchievedProcedure } from '../../domain/run/instance-outcome.ts';
 import { listUnrevertedChanges } from '../../domain/run/unreverted-changes.ts';

@@ -3,7 +3,7 @@
  * changes and the command that the operator should run next.
  */
 import { assertNever } from '../../domain/common/assert-never.ts';
-import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
+import type { RunEvent } from '../../domain/timeline/event-payloads.ts';
 import { hasSentChange } from '../../domain/run/admission.ts';
 import { risksSecondCopy } from '../../domain/finding/finding.ts';
 import { compareInstances } from '../../domain/run/instance-outcome.ts';

@@ -6,7 +6,7 @@ import { canonicalJson } from '../../domain/common/canonical-json.ts';
 import { memberNames } from '../../domain/common/ids.ts';
 import { risksSecondCopy } from '../../domain/finding/finding.ts';
 import { OPERATION_WAIT_MS } from '../../domain/maintenance/running-operations.ts';
-import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
+import type { RunEvent } from '../../domain/timeline/event-payloads.ts';
 import { checkStageGate } from '../../planner/plan-operation.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { getStepTraits } from '../../domain/run/step-traits.ts';

@@ -2,7 +2,7 @@
  * Follows a step whose work outlasts its call, such as an evacuation or a reboot, by repeating its read-only check.
  * Nothing is sent again here. An unreachable member is expected, so only the step's time limit ends the wait.
  */
-import type { StepNote } from '../../domain/message-params/run-details.ts';
+import type { StepNote } from '../../domain/timeline/run-details.ts';
 import type { Run, StepState } from '../../domain/run/run.ts';
 import { requireStepRecord, type Step } from '../../domain/run/steps.ts';
 import { extendLease, hasLease } from '../lease/run-lease.ts';

@@ -1,5 +1,5 @@
 /** The two commits for each step: its intent before it is sent, and its outcome afterward. */
-import type { StepNote } from '../../domain/message-params/run-details.ts';
+import type { StepNote } from '../../domain/timeline/run-details.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { getStateObservation } from '../../domain/run/state-observation.ts';
 import type { Step } from '../../domain/run/steps.ts';

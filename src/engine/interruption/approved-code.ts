@@ -1,5 +1,5 @@
 /** An approval covers the code that runs on the members, so a run can continue only if this Lockstep can send that code. */
-import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
+import type { RunEvent } from '../../domain/timeline/event-payloads.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { parseCall } from '../../lxd/call.ts';
 import { getPlannedCode } from '../../lxd/compile.ts';

@@ -3,7 +3,7 @@
  * admission check, the maintenance window is open, the Lockstep version is the same, and it has been resumed fewer than
  * three times. Otherwise it pauses for an operator and reports which stages are done.
  */
-import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
+import type { RunEvent } from '../../domain/timeline/event-payloads.ts';
 import { hasSentChange } from '../../domain/run/admission.ts';
 import { getEntryPayloads } from '../../domain/run/legacy-timeline-text.ts';
 import { buildReplanAdvice, type Run } from '../../domain/run/run.ts';

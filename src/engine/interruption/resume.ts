@@ -4,7 +4,7 @@
  * provided that every step is done. A decision that resumes the run is recorded only if the run is admitted.
  */
 import { canonicalJson } from '../../domain/common/canonical-json.ts';
-import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
+import type { RunEvent } from '../../domain/timeline/event-payloads.ts';
 import type { PlanStep } from '../../domain/plan/step.ts';
 import { listPauseReasons } from '../../domain/run/admission.ts';
 import {

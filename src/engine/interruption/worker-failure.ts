@@ -3,7 +3,7 @@
  * remain active without a worker, so it is paused for an operator decision. A run that never started ends as `stale`.
  */
 import type { Run } from '../../domain/run/run.ts';
-import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
+import type { RunEvent } from '../../domain/timeline/event-payloads.ts';
 import { StoreError } from '../../ports/store.ts';
 import type { RunContext } from '../run-context.ts';
 import { pauseRun } from '../completion/finish-run.ts';

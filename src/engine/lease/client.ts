@@ -11,8 +11,8 @@ import type { ClusterConfig, Member } from '../../domain/observation/cluster-con
 import type { MemberName, RunId } from '../../domain/common/ids.ts';
 import type { MemberCall } from '../../domain/plan/member-call.ts';
 import type { Plan } from '../../domain/plan/plan.ts';
-import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
-import type { Rejection } from '../../domain/message-params/run-details.ts';
+import type { RunEvent } from '../../domain/timeline/event-payloads.ts';
+import type { Rejection } from '../../domain/timeline/run-details.ts';
 import type { LockOwnerArtifacts, PreemptedRun, ArtifactCode } from '../../domain/plan/take-over.ts';
 import { buildCall } from '../../lxd/call.ts';
 import { buildAcquireLockCall, buildReadLockCall, buildReleaseLockCall, MAX_LOCK_TTL_S } from '../../lxd/lock.ts';

@@ -12,7 +12,7 @@ import { memberNames, requireRunId, type MemberName, type RunId } from '../../do
 import { listSkippedMembers } from '../../domain/plan/plan.ts';
 import type { PlanStage } from '../../domain/plan/step.ts';
 import { isEnded, type Run } from '../../domain/run/run.ts';
-import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
+import type { RunEvent } from '../../domain/timeline/event-payloads.ts';
 import { findStepType } from '../../domain/plan/step-type.ts';
 import { findPollLimitMs, STEP_TYPES } from '../../lxd/steps.ts';
 import { META_KEYS } from '../../ports/meta-keys.ts';

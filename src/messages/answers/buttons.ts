@@ -2,12 +2,12 @@
 import { includesNewInstances, requiresBreakGlass, type Plan } from '../../domain/plan/plan.ts';
 import type { Run, StepRecord } from '../../domain/run/run.ts';
 import { formatScheduledTime } from '../../text/time.ts';
-import { formatRequestCommand } from '../../domain/message-params/operations.ts';
+import { formatRequestCommand } from '../../domain/plan/operations/requests.ts';
 import { richTextToString } from '../../domain/common/rich-text.ts';
 import { formatStoppedInstances, listStopConfirmations } from '../cards/plan.ts';
 import { summarizePlan } from '../cards/plan-summary.ts';
 import { plural } from '../../text/grammar.ts';
-import { declaresDead } from '../../domain/enums/operation-names.ts';
+import { declaresDead } from '../../domain/common/operation-names.ts';
 
 interface ConfirmDialog {
   readonly title: string;

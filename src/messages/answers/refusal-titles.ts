@@ -1,5 +1,5 @@
 /** Titles of refusals. */
-import { isOperation } from '../../domain/enums/operation-names.ts';
+import { isOperation } from '../../domain/common/operation-names.ts';
 import { getMessages } from '../../procedures/index.ts';
 import { RECOVERY_MESSAGES } from '../../procedures/recover/messages.ts';
 

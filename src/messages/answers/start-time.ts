@@ -1,7 +1,7 @@
 /** Errors for the requested start time (`--at`) of a run. */
 import { assertNever } from '../../domain/common/assert-never.ts';
 import type { ClusterName } from '../../domain/common/ids.ts';
-import type { AccessDenialParams } from '../../domain/message-params/access.ts';
+import type { AccessDenialParams } from '../../domain/timeline/access-params.ts';
 import type { TimeError } from '../../domain/time/duration.ts';
 import { formatAccessDenied } from '../access.ts';
 import { formatScheduledTime, formatTimeError } from '../../text/time.ts';

@@ -1,7 +1,7 @@
 /** Summarizes the state of a cluster's members in a headline that is short enough for a push notification. */
 import { listDownHosts, listSlowHosts } from '../../domain/diagnosis/health.ts';
 import type { Diagnosis } from '../../domain/diagnosis/types.ts';
-import type { MemberState } from '../../domain/timeline/timeline.ts';
+import type { MemberState } from '../../domain/cluster/member-state.ts';
 import { inflect, listAll } from '../../text/grammar.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
 

@@ -1,7 +1,7 @@
 /** The text of the `ok-to-stop` card. The reasons against a stop are in `../stop-gate.ts`. */
 import type { OkToStopData } from '../../json/data.ts';
 import { isInterrupted } from '../../domain/maintenance/instance-fate.ts';
-import type { InstanceFate, QuorumMargin, StopCheck } from '../../domain/message-params/stop-gate.ts';
+import type { InstanceFate, QuorumMargin, StopCheck } from '../../domain/maintenance/stop-results.ts';
 import type { CephFacts } from '../../domain/observation/maintenance-facts.ts';
 import { inflect, listAll, listTruncated, plural } from '../../text/grammar.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';

@@ -6,7 +6,7 @@ import { formatRunName } from '../actions.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
 import type { Incident } from '../../domain/incident/incident.ts';
 import type { Health } from '../../domain/diagnosis/health.ts';
-import type { ActiveRun } from '../../domain/message-params/actions.ts';
+import type { ActiveRun } from '../../domain/plan/actions.ts';
 import type { UncheckedSource } from '../../domain/diagnosis/types.ts';
 
 export const OVERVIEW_CARD = {

@@ -1,6 +1,6 @@
 /** Text of the approval card and its Details view. */
 import { lxdCommand, richText } from '../../domain/common/rich-text.ts';
-import type { PatchParams } from '../../domain/enums/step-kinds.ts';
+import type { PatchParams } from '../../domain/plan/step-kinds.ts';
 import {
   includesNewInstances,
   listDeadMembers,
@@ -9,7 +9,7 @@ import {
   readProcedure,
 } from '../../domain/plan/plan.ts';
 import { inflect, listAll, plural } from '../../text/grammar.ts';
-import { isOperation } from '../../domain/enums/operation-names.ts';
+import { isOperation } from '../../domain/common/operation-names.ts';
 import { getMessages } from '../../procedures/index.ts';
 import { formatPlanLabel, runNoun } from './values.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';

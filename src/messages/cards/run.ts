@@ -2,7 +2,7 @@
 import { toDisplayName } from '../../domain/common/person.ts';
 import { assertNever } from '../../domain/common/assert-never.ts';
 import type { MemberName } from '../../domain/common/ids.ts';
-import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
+import type { RunEvent } from '../../domain/timeline/event-payloads.ts';
 import { type Plan, readProcedure } from '../../domain/plan/plan.ts';
 import { measuredDowntime } from '../../domain/run/downtime.ts';
 import { findInstanceOutcome } from '../../domain/run/instance-outcome.ts';
@@ -18,7 +18,7 @@ import { formatStageTitle } from '../plans/stages.ts';
 import { formatScheduledTime, formatDuration, formatDowntime } from '../../text/time.ts';
 import { formatApprovalHeadline } from './plan.ts';
 import { runNoun, formatPlanLabel } from './values.ts';
-import { isOperation } from '../../domain/enums/operation-names.ts';
+import { isOperation } from '../../domain/common/operation-names.ts';
 import { getMessages } from '../../procedures/index.ts';
 import { getPackaging, type Packaging } from '../../domain/observation/packaging.ts';
 

@@ -1,6 +1,6 @@
 /** Text of the status, explanation, history and monitoring cards, and of the app home page. */
 import type { LinkState } from '../../domain/diagnosis/types.ts';
-import type { CheckId } from '../../domain/enums/check-ids.ts';
+import type { CheckId } from '../../domain/finding/check-ids.ts';
 import type { CheckResult } from '../../domain/finding/checks.ts';
 import { computeAvailability, type AvailabilityHistory } from '../../domain/watch/availability.ts';
 import { formatDuration } from '../../text/time.ts';

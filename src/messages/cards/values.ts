@@ -3,9 +3,9 @@ import type { Severity } from '../../domain/finding/finding.ts';
 import type { DaemonStateData } from '../../json/data.ts';
 import { isScheduled, type Run, type RunState, type StepState } from '../../domain/run/run.ts';
 import { formatScheduledTime } from '../../text/time.ts';
-import { formatRequestCommand } from '../../domain/message-params/operations.ts';
+import { formatRequestCommand } from '../../domain/plan/operations/requests.ts';
 import { getMessages } from '../../procedures/index.ts';
-import type { RunType } from '../../domain/enums/operation-names.ts';
+import type { RunType } from '../../domain/common/operation-names.ts';
 import { readProcedure } from '../../domain/plan/plan.ts';
 import { getPackaging } from '../../domain/observation/packaging.ts';
 

@@ -1,5 +1,5 @@
 /** Messages for findings about a lost quorum and stale heartbeats. */
-import type { DialErrorKind, FindingData } from '../../domain/message-params/finding-params.ts';
+import type { DialErrorKind, FindingData } from '../../domain/finding/finding-params.ts';
 import { listTruncated, quoteOutput, joinSentences, inflect } from '../../text/grammar.ts';
 import { formatDuration } from '../../text/time.ts';
 import type { FindingText, FindingMessages } from './types.ts';

@@ -1,6 +1,6 @@
 /** Messages for findings about local storage pools and the space under them. */
 import { assertNever } from '../../domain/common/assert-never.ts';
-import type { FailedPool, LowSpace, PoolUsers, SilentPool } from '../../domain/message-params/storage-findings.ts';
+import type { FailedPool, LowSpace, PoolUsers, SilentPool } from '../../domain/finding/storage-findings.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
 import {
   formatMebibytes,

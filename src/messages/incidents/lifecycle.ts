@@ -1,6 +1,6 @@
 /** Timeline messages for the lifecycle of an incident, and default incident titles. */
 import { assertNever } from '../../domain/common/assert-never.ts';
-import type { IncidentEvent, EntryPayload } from '../../domain/message-params/event-payloads.ts';
+import type { IncidentEvent, EntryPayload } from '../../domain/timeline/event-payloads.ts';
 
 export function isIncidentEvent(event: EntryPayload): event is IncidentEvent {
   return event.code.startsWith('incident-');

@@ -1,5 +1,5 @@
 /** The name and value format of each cluster fact that a plan depends on. */
-import type { PlanFact } from '../../domain/message-params/plan.ts';
+import type { PlanFact } from '../../domain/plan/plan-params.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
 
 interface FactMessages<K extends PlanFact['of']> {

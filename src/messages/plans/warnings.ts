@@ -2,7 +2,7 @@
 import { formatUntestedLinks } from '../../text/stop-gate.ts';
 import type { MemberAutostart } from '../../domain/plan/effects.ts';
 import type { Plan } from '../../domain/plan/plan.ts';
-import type { PlanWarningParams } from '../../domain/message-params/plan.ts';
+import type { PlanWarningParams } from '../../domain/plan/plan-params.ts';
 import { listAll } from '../../text/grammar.ts';
 import { formatHoldAdvice } from '../../procedures/shared/effect-messages.ts';
 import { formatUnknownCode } from '../../text/unknown-code.ts';

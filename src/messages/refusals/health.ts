@@ -1,5 +1,5 @@
 /** Messages for refusals caused by the state of the members. */
-import type { HealthRefusals } from '../../domain/message-params/refusal-params.ts';
+import type { HealthRefusals } from '../../domain/plan/refusal-params.ts';
 import { listAll, inflect } from '../../text/grammar.ts';
 import type { RefusalMessages } from '../../text/refusal-messages.ts';
 

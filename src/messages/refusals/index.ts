@@ -1,6 +1,6 @@
 /** Formats the reason why the planner refused a recovery, an upgrade or an operation. */
 import { assertNever } from '../../domain/common/assert-never.ts';
-import type { RefusalParams } from '../../domain/message-params/refusal-params.ts';
+import type { RefusalParams } from '../../domain/plan/refusal-params.ts';
 import { formatFindingTitle } from '../findings/index.ts';
 import { formatAccessProblem } from '../member-access.ts';
 import { HEALTH_REFUSALS } from './health.ts';

@@ -1,5 +1,5 @@
 /** Messages for refusals caused by the identity, reachability or lock state of the members. */
-import type { MemberRefusals } from '../../domain/message-params/refusal-params.ts';
+import type { MemberRefusals } from '../../domain/plan/refusal-params.ts';
 import { listAll, inflect } from '../../text/grammar.ts';
 import { formatLockHolders } from '../lock-holders.ts';
 import type { RefusalMessages } from '../../text/refusal-messages.ts';

@@ -1,5 +1,5 @@
 /** Messages for refusals to upgrade or downgrade members. */
-import type { VersionChangeRefusals } from '../../domain/message-params/refusal-params.ts';
+import type { VersionChangeRefusals } from '../../domain/plan/refusal-params.ts';
 import { listAll } from '../../text/grammar.ts';
 import type { RefusalMessages } from '../../text/refusal-messages.ts';
 

@@ -1,5 +1,5 @@
 /** Messages for refusals caused by the installed, running or recorded LXD versions. */
-import type { VersionRefusals } from '../../domain/message-params/refusal-params.ts';
+import type { VersionRefusals } from '../../domain/plan/refusal-params.ts';
 import { formatVersionMove, listAll, inflect } from '../../text/grammar.ts';
 import type { RefusalMessages } from '../../text/refusal-messages.ts';
 

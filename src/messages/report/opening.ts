@@ -13,10 +13,11 @@ import {
   isDowntime,
   type Outage,
 } from '../../domain/incident/swimlanes.ts';
-import { NO_IMPACT } from '../../domain/message-params/impact.ts';
+import { NO_IMPACT } from '../../domain/cluster/impact.ts';
 import { getEntryPayloads } from '../../domain/run/legacy-timeline-text.ts';
 import type { Run, RunState } from '../../domain/run/run.ts';
-import { MEMBER_STATES, type TimelineEntry, type TimelineKind, isByLockstep } from '../../domain/timeline/timeline.ts';
+import { type TimelineEntry, type TimelineKind, isByLockstep } from '../../domain/timeline/timeline.ts';
+import { MEMBER_STATES } from '../../domain/cluster/member-state.ts';
 import { getMessages } from '../../procedures/index.ts';
 import { inflect, listAll, listTruncated, lowercaseFirst, plural, quoteOutput } from '../../text/grammar.ts';
 import { formatDuration } from '../../text/time.ts';

@@ -5,7 +5,7 @@ import { toInstanceLabel } from '../../domain/cluster/instances.ts';
 import { listDowntimes, type InstanceDowntime } from '../../domain/incident/instance-downtime.ts';
 import { measureRow, type ProblemRow } from '../../domain/incident/problem-rows.ts';
 import type { ReportSubject } from '../../domain/incident/report-subject.ts';
-import { IMPACT_GROUPS, toInstanceGroup } from '../../domain/message-params/impact.ts';
+import { IMPACT_GROUPS, toInstanceGroup } from '../../domain/cluster/impact.ts';
 import { MINUTE_MS } from '../../domain/time/units.ts';
 import { capitalize, listTruncated, plural, quoteOutput } from '../../text/grammar.ts';
 import { formatDuration } from '../../text/time.ts';

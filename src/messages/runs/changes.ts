@@ -1,5 +1,5 @@
 /** Says what a run has changed before it paused or ended early. */
-import type { LeftChange } from '../../domain/message-params/run-details.ts';
+import type { LeftChange } from '../../domain/timeline/run-details.ts';
 import { listTruncated } from '../../text/grammar.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
 

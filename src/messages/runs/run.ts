@@ -9,14 +9,14 @@ import {
   richText,
 } from '../../domain/common/rich-text.ts';
 import { toDisplayName } from '../../domain/common/person.ts';
-import { formatNextCommand } from '../../domain/finding/remediation.ts';
+import { formatNextCommand } from '../../domain/remediation/next-command.ts';
 import type {
   EntryPayload,
   RunEventFields,
   RunEvent,
   RemediationCode,
   WatchEvent,
-} from '../../domain/message-params/event-payloads.ts';
+} from '../../domain/timeline/event-payloads.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { getEntryPayloads } from '../../domain/run/legacy-timeline-text.ts';
 import { BREAK_GLASS_PREFIX, type TimelineEntry } from '../../domain/timeline/timeline.ts';
@@ -34,8 +34,8 @@ import {
   formatVerificationFailure,
 } from './verification.ts';
 import { formatRejection, formatStepSummary, formatStepNote } from './step.ts';
-import { isOperation } from '../../domain/enums/operation-names.ts';
-import { formatRequestCommand } from '../../domain/message-params/operations.ts';
+import { isOperation } from '../../domain/common/operation-names.ts';
+import { formatRequestCommand } from '../../domain/plan/operations/requests.ts';
 import { formatLeftChange } from './changes.ts';
 import { formatTransferLeftovers } from './transfer.ts';
 import { formatLockPath, formatShellCommand, formatSnapCommand } from '../../text/shell-commands.ts';

@@ -1,7 +1,7 @@
 /** Formats the result of a step as one line. */
 import { formatProgramUpdate } from '../../text/shell-commands.ts';
 import { toDisplayName } from '../../domain/common/person.ts';
-import type { Rejection, StepNote } from '../../domain/message-params/run-details.ts';
+import type { Rejection, StepNote } from '../../domain/timeline/run-details.ts';
 import { formatSetupCommand, POLICY_PATH } from '../member-access.ts';
 import { formatDuration } from '../../text/time.ts';
 import { formatUnknownCode } from '../../text/unknown-code.ts';

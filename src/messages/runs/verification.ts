@@ -6,10 +6,10 @@ import type {
   InstanceDifference,
   UnmetCheckParams,
   StartedInstances,
-} from '../../domain/message-params/run-details.ts';
+} from '../../domain/timeline/run-details.ts';
 import { formatReported, inflect, joinSentences, listAll, listTruncated } from '../../text/grammar.ts';
 import { formatProcessName } from '../../text/stop-gate.ts';
-import type { RunEvent } from '../../domain/message-params/event-payloads.ts';
+import type { RunEvent } from '../../domain/timeline/event-payloads.ts';
 import { formatRefusalReason } from '../refusals/index.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
 

@@ -2,7 +2,8 @@
 import { getEntryPayloads } from '../../domain/run/legacy-timeline-text.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { orderTimeline, type OrderedEntry } from '../../domain/timeline/timeline-order.ts';
-import { MEMBER_STATES, type TimelineEntry } from '../../domain/timeline/timeline.ts';
+import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
+import { MEMBER_STATES } from '../../domain/cluster/member-state.ts';
 import { formatDuration } from '../../text/time.ts';
 import { TIMELINE_CARD } from '../cards/timeline.ts';
 import { formatEntryNumbers } from '../entries.ts';

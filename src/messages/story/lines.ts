@@ -7,7 +7,7 @@ import { formatInstanceFate } from '../impact.ts';
 import { toDisplayName } from '../../domain/common/person.ts';
 import { richTextToString } from '../../domain/common/rich-text.ts';
 import { truncate } from '../../domain/common/truncate.ts';
-import type { EntryPayload, IncidentEvent, RunEvent } from '../../domain/message-params/event-payloads.ts';
+import type { EntryPayload, IncidentEvent, RunEvent } from '../../domain/timeline/event-payloads.ts';
 import { getPackaging } from '../../domain/observation/packaging.ts';
 import { getEntryPayloads } from '../../domain/run/legacy-timeline-text.ts';
 import type { Run } from '../../domain/run/run.ts';

@@ -1,9 +1,14 @@
 /** The one pass that adapts the remediation list to what this installation can do now: its access, and the open run. */
-import type { Triage } from '../../domain/diagnosis/types.ts';
+import type { Triage } from '../../domain/remediation/triage.ts';
 import { getFindingTraits } from '../../domain/finding/finding-kinds.ts';
-import { type Advice, findRequest, type RemediationStep, unblocksRuns } from '../../domain/finding/remediation-step.ts';
-import type { ActiveRun } from '../../domain/message-params/actions.ts';
-import type { ProcedureRequest } from '../../domain/message-params/operations.ts';
+import {
+  type Advice,
+  findRequest,
+  type RemediationStep,
+  unblocksRuns,
+} from '../../domain/remediation/remediation-step.ts';
+import type { ActiveRun } from '../../domain/plan/actions.ts';
+import type { ProcedureRequest } from '../../domain/plan/operations/requests.ts';
 import type { ClusterAccess } from '../../domain/policy/member-access.ts';
 import type { PlannerContext, StrategyInput } from '../../procedures/shared/planner-context.ts';
 import { findRequestAccessProblems } from '../access.ts';

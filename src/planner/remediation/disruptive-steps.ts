@@ -3,7 +3,7 @@ import { findFindingAgeMs, hasLasted } from '../../domain/diagnosis/sight/sympto
 import type { Finding } from '../../domain/finding/finding.ts';
 import { listSubjects } from '../../domain/finding/subjects.ts';
 import { losesWrites } from '../../domain/maintenance/predict-stop.ts';
-import type { ManualStep } from '../../domain/message-params/shell-command.ts';
+import type { ManualStep } from '../../domain/remediation/shell-command.ts';
 import type { PlannerContext } from '../../procedures/shared/planner-context.ts';
 import { listTruncated, lowercaseFirst } from '../../text/grammar.ts';
 import { draftWait, type StepDraft } from './step-drafts.ts';

@@ -1,7 +1,7 @@
 /** Says which of Lockstep's procedures does what some shell commands do. */
-import type { Operation } from '../../domain/enums/operation-names.ts';
-import { buildRequest, type OperationRequest } from '../../domain/message-params/operations.ts';
-import type { MemberCommand, ShellCommand } from '../../domain/message-params/shell-command.ts';
+import type { Operation } from '../../domain/common/operation-names.ts';
+import { buildRequest, type OperationRequest } from '../../domain/plan/operations/requests.ts';
+import type { MemberCommand, ShellCommand } from '../../domain/remediation/shell-command.ts';
 
 const OPERATION_BY_COMMAND: Readonly<Partial<Record<ShellCommand['of'], Operation>>> = {
   start: 'restart',

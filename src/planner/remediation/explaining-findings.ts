@@ -2,8 +2,8 @@
  * Maps refusal codes to the findings that explain them. A guard knows only a code, whereas the diagnosis has read the
  * logs and compared the members. Reusing the finding keeps a refusal consistent with the findings shown next to it.
  */
-import type { FindingData } from '../../domain/message-params/finding-params.ts';
-import type { RefusalCode } from '../../domain/enums/refusal-codes.ts';
+import type { FindingData } from '../../domain/finding/finding-params.ts';
+import type { RefusalCode } from '../../domain/finding/refusal-codes.ts';
 import type { FindingKind } from '../../domain/finding/finding-kinds.ts';
 import type { Finding } from '../../domain/finding/finding.ts';
 import type { PlannerContext } from '../../procedures/shared/planner-context.ts';

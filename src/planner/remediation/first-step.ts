@@ -1,7 +1,7 @@
 /** Finds the operation that `recover` plans when the first thing to do is not a version recovery. */
-import type { RemediationAction } from '../../domain/enums/remediation-actions.ts';
-import { findRequiredStep, type RemediationStep } from '../../domain/finding/remediation-step.ts';
-import type { OperationRequest } from '../../domain/message-params/operations.ts';
+import type { RemediationAction } from '../../domain/remediation/remediation-actions.ts';
+import { findRequiredStep, type RemediationStep } from '../../domain/remediation/remediation-step.ts';
+import type { OperationRequest } from '../../domain/plan/operations/requests.ts';
 
 const RESTART_ACTIONS: ReadonlySet<RemediationAction> = new Set([
   'start-daemon',

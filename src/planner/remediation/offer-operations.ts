@@ -2,18 +2,18 @@
  * Makes one of Lockstep's operations the command of a step, if it would be planned now. A step that only a refused
  * operation can do gets that refusal's reasons instead, which say what to do.
  */
-import type { RemediationAction } from '../../domain/enums/remediation-actions.ts';
-import type { OperationRequest, ProcedureRequest } from '../../domain/message-params/operations.ts';
+import type { RemediationAction } from '../../domain/remediation/remediation-actions.ts';
+import type { OperationRequest, ProcedureRequest } from '../../domain/plan/operations/requests.ts';
 import { listLiving } from '../../domain/cluster/history.ts';
 import { memberNames } from '../../domain/common/ids.ts';
 import { isStandalone } from '../../domain/diagnosis/diagnosis-context.ts';
-import { declaresDead } from '../../domain/enums/operation-names.ts';
-import { findRequest, findRequiredStep, type RemediationStep } from '../../domain/finding/remediation-step.ts';
-import { buildNextCommand } from '../../domain/finding/remediation.ts';
+import { declaresDead } from '../../domain/common/operation-names.ts';
+import { findRequest, findRequiredStep, type RemediationStep } from '../../domain/remediation/remediation-step.ts';
+import { buildNextCommand } from '../../domain/remediation/next-command.ts';
 import { findBlockers, getRules } from '../../procedures/index.ts';
 import type { PlannerContext } from '../../procedures/shared/planner-context.ts';
 import type { Reason } from '../../procedures/shared/reasons.ts';
-import type { NextCommand } from '../../domain/message-params/actions.ts';
+import type { NextCommand } from '../../domain/plan/actions.ts';
 import { findEquivalentRequest } from './equivalent-requests.ts';
 import { findFirstStepOperation } from './first-step.ts';
 import type { StepDraft } from './step-drafts.ts';

@@ -2,10 +2,10 @@
  * Turns a finding that a recovery resolves into steps. The planner's guards decide whether the recovery is advised now.
  * If they refuse it, whatever satisfies the first guard comes before it.
  */
-import type { RemediationAction } from '../../domain/enums/remediation-actions.ts';
-import type { Strategy } from '../../domain/enums/strategy-names.ts';
+import type { RemediationAction } from '../../domain/remediation/remediation-actions.ts';
+import type { Strategy } from '../../domain/common/strategy-names.ts';
 import { getFindingTraits } from '../../domain/finding/finding-kinds.ts';
-import type { FindingData } from '../../domain/message-params/finding-params.ts';
+import type { FindingData } from '../../domain/finding/finding-params.ts';
 import type { PlannerContext } from '../../procedures/shared/planner-context.ts';
 import { findDefaultBlockers, findRecommendedStrategy, findStrategyBlockers } from '../select-strategy.ts';
 import { suggestsRecovery } from './explaining-findings.ts';

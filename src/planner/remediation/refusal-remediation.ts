@@ -2,11 +2,11 @@
  * Selects the next step of a refusal. If the state of the cluster is the reason, it is the first step of the remediation
  * list that `status` shows. Only a problem with the request itself has a next step of its own.
  */
-import { buildNextCommand } from '../../domain/finding/remediation.ts';
+import { buildNextCommand } from '../../domain/remediation/next-command.ts';
 import type { RefusalAdvice } from '../planner-result.ts';
-import type { RefusalCode } from '../../domain/enums/refusal-codes.ts';
-import { type Advice, findNextStep, findRequest, findRequiredStep } from '../../domain/finding/remediation-step.ts';
-import type { ProcedureRequest } from '../../domain/message-params/operations.ts';
+import type { RefusalCode } from '../../domain/finding/refusal-codes.ts';
+import { type Advice, findNextStep, findRequest, findRequiredStep } from '../../domain/remediation/remediation-step.ts';
+import type { ProcedureRequest } from '../../domain/plan/operations/requests.ts';
 import type { ClusterAccess } from '../../domain/policy/member-access.ts';
 import type { Suggestion } from '../../procedures/procedure.ts';
 import type { PlannerContext } from '../../procedures/shared/planner-context.ts';

@@ -2,9 +2,9 @@
  * Builds a cluster's one ordered remediation list from one snapshot. Each finding drafts its steps, equal steps are
  * merged, and every step is placed after the steps that establish what it needs.
  */
-import type { RemediationAction } from '../../domain/enums/remediation-actions.ts';
+import type { RemediationAction } from '../../domain/remediation/remediation-actions.ts';
 import type { Finding } from '../../domain/finding/finding.ts';
-import type { RemediationStep } from '../../domain/finding/remediation-step.ts';
+import type { RemediationStep } from '../../domain/remediation/remediation-step.ts';
 import type { PlannerContext } from '../../procedures/shared/planner-context.ts';
 import { deferUntilSettled, stateDowntime } from './disruptive-steps.ts';
 import { draftFindingSteps } from './finding-steps.ts';

@@ -3,17 +3,17 @@ import { isReady } from '../../domain/cluster/liveness.ts';
 import { isStandalone } from '../../domain/diagnosis/diagnosis-context.ts';
 import { isClusterOperational } from '../../domain/diagnosis/versions/version-skew.ts';
 import type { MemberName } from '../../domain/common/ids.ts';
-import type { CheckId } from '../../domain/enums/check-ids.ts';
-import type { Need, RemediationAction } from '../../domain/enums/remediation-actions.ts';
+import type { CheckId } from '../../domain/finding/check-ids.ts';
+import type { Need, RemediationAction } from '../../domain/remediation/remediation-actions.ts';
 import type { FindingKind } from '../../domain/finding/finding-kinds.ts';
-import type { NeedResult } from '../../domain/finding/remediation-step.ts';
+import type { NeedResult } from '../../domain/remediation/remediation-step.ts';
 import type { MemberFacts, SnapChange } from '../../domain/observation/observation.ts';
 import { isUnwritable } from '../../domain/policy/member-access.ts';
 import type { PlannerContext } from '../../procedures/shared/planner-context.ts';
 import { predictStop } from '../../domain/maintenance/predict-stop.ts';
 import { findAvoidableOutage, listStoppedMembers } from './stop-commands.ts';
 import { isDeclaredDead } from '../../domain/cluster/history.ts';
-import type { MemberCommand } from '../../domain/message-params/shell-command.ts';
+import type { MemberCommand } from '../../domain/remediation/shell-command.ts';
 
 /** Without these, a daemon that is started or restarted does not come up, or does harm. */
 const TO_START: readonly Need[] = [

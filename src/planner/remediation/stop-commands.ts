@@ -1,8 +1,8 @@
 /** Asks what an advised step would do to the database. */
 import type { MemberName } from '../../domain/common/ids.ts';
-import type { RemediationAction } from '../../domain/enums/remediation-actions.ts';
+import type { RemediationAction } from '../../domain/remediation/remediation-actions.ts';
 import { predictStop, type StopForecast } from '../../domain/maintenance/predict-stop.ts';
-import type { MemberCommand, ShellCommand } from '../../domain/message-params/shell-command.ts';
+import type { MemberCommand, ShellCommand } from '../../domain/remediation/shell-command.ts';
 import type { PlannerContext } from '../../procedures/shared/planner-context.ts';
 
 const STOPS: ReadonlySet<ShellCommand['of']> = new Set(['reload', 'kill', 'stop']);

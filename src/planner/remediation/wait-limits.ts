@@ -5,7 +5,7 @@
 import { hasJustStarted } from '../../domain/diagnosis/diagnosis-context.ts';
 import { findFindingAgeMs } from '../../domain/diagnosis/sight/symptom-age.ts';
 import type { Finding } from '../../domain/finding/finding.ts';
-import type { RemediationStep } from '../../domain/finding/remediation-step.ts';
+import type { RemediationStep } from '../../domain/remediation/remediation-step.ts';
 import type { PlannerContext } from '../../procedures/shared/planner-context.ts';
 import { listTruncated, lowercaseFirst } from '../../text/grammar.ts';
 import { formatDuration } from '../../text/time.ts';

@@ -1,5 +1,5 @@
 /** Text of the operations `evacuate` and `restore`. */
-import type { RestoreTypes, ReturningInstance } from '../../domain/message-params/evacuation.ts';
+import type { RestoreTypes, ReturningInstance } from '../../domain/plan/operations/evacuation.ts';
 import type { InstanceRef } from '../../domain/observation/maintenance-facts.ts';
 import { joinSentences } from '../../text/grammar.ts';
 import { formatFates, formatInstance, formatStopBlocker, formatStopNote, listInstances } from '../../text/stop-gate.ts';

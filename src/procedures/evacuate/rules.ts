@@ -3,9 +3,9 @@
  */
 import { listAffectedChecks } from '../../domain/finding/checks.ts';
 import type { MemberName } from '../../domain/common/ids.ts';
-import type { FindingData } from '../../domain/message-params/finding-params.ts';
-import type { OperationRequest } from '../../domain/message-params/operations.ts';
-import type { StopBlocker } from '../../domain/message-params/stop-gate.ts';
+import type { FindingData } from '../../domain/finding/finding-params.ts';
+import type { OperationRequest } from '../../domain/plan/operations/requests.ts';
+import type { StopBlocker } from '../../domain/maintenance/stop-results.ts';
 import { type PlannerContext, type ReachedMember, inPhase } from '../shared/planner-context.ts';
 import { type Reason, refuseIf } from '../shared/reasons.ts';
 import type { StageDraft } from '../shared/stage-drafts.ts';
@@ -37,7 +37,7 @@ import {
   findMaintenanceFacts,
   getBlockerCheck,
 } from '../../domain/maintenance/stop-gate.ts';
-import type { EvacuationOptions, RestoreTypes, ReturningInstance } from '../../domain/message-params/evacuation.ts';
+import type { EvacuationOptions, RestoreTypes, ReturningInstance } from '../../domain/plan/operations/evacuation.ts';
 import type { InstanceRef, Workload } from '../../domain/observation/maintenance-facts.ts';
 
 const RESTORE_BLOCKERS = ['ephemeral', 'evacuation-crash', 'not-live', 'not-refreshable', 'start-protected'];

@@ -1,5 +1,5 @@
 /** Text of the operations `hold` and `unhold`. */
-import type { HoldRefusals, HoldTypes } from '../../domain/message-params/hold.ts';
+import type { HoldRefusals, HoldTypes } from '../../domain/plan/operations/hold.ts';
 import { listTruncated } from '../../text/grammar.ts';
 import type { RefusalMessages } from '../../text/refusal-messages.ts';
 import { lxdCommand } from '../../domain/common/rich-text.ts';

@@ -4,7 +4,7 @@
  * Every member must respond, because a member that refreshes alone causes version skew.
  */
 import { memberNames, type MemberName } from '../../domain/common/ids.ts';
-import { buildNextCommand } from '../../domain/finding/remediation.ts';
+import { buildNextCommand } from '../../domain/remediation/next-command.ts';
 import type { MemberFacts, MemberObservation, SnapFacts } from '../../domain/observation/observation.ts';
 import { guardHosts } from '../shared/guard-members.ts';
 import type { PlannerContext, ReachedMember } from '../shared/planner-context.ts';

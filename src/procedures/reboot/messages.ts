@@ -1,7 +1,7 @@
 /** Text of the operation `reboot`. */
-import type { StepKind } from '../../domain/enums/step-kinds.ts';
-import type { RebootTypes } from '../../domain/message-params/evacuation.ts';
-import type { Fate, StopNote } from '../../domain/message-params/stop-gate.ts';
+import type { StepKind } from '../../domain/plan/step-kinds.ts';
+import type { RebootTypes } from '../../domain/plan/operations/evacuation.ts';
+import type { Fate, StopNote } from '../../domain/maintenance/stop-results.ts';
 import { includesNewInstances, type Plan } from '../../domain/plan/plan.ts';
 import type { HostProgress } from '../../domain/run/host-progress.ts';
 import type { RunState } from '../../domain/run/run.ts';

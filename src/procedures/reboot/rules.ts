@@ -5,11 +5,11 @@
  */
 import { memberNames, type MemberName, type RunId } from '../../domain/common/ids.ts';
 import { needsReboot } from '../../domain/diagnosis/host/reboot-need.ts';
-import { buildNextCommand } from '../../domain/finding/remediation.ts';
+import { buildNextCommand } from '../../domain/remediation/next-command.ts';
 import { findMaintenanceFacts } from '../../domain/maintenance/stop-gate.ts';
-import type { EvacuationOptions, RebootTypes } from '../../domain/message-params/evacuation.ts';
-import type { OperationRequest, PlannedOperation } from '../../domain/message-params/operations.ts';
-import type { InstanceFate } from '../../domain/message-params/stop-gate.ts';
+import type { EvacuationOptions, RebootTypes } from '../../domain/plan/operations/evacuation.ts';
+import type { OperationRequest, PlannedOperation } from '../../domain/plan/operations/requests.ts';
+import type { InstanceFate } from '../../domain/maintenance/stop-results.ts';
 import type { InstanceRef, MaintenanceFacts, OvnDatabaseName } from '../../domain/observation/maintenance-facts.ts';
 import { guardHealth } from '../shared/guard-health.ts';
 import { guardIdentities, guardMembers } from '../shared/guard-members.ts';
@@ -42,7 +42,7 @@ import type { ProcedureRules } from '../procedure.ts';
 import { isOnlyVoter } from '../shared/plan-stops.ts';
 import { toStopReason } from '../shared/stop-reasons.ts';
 import { guardStart } from '../shared/start.ts';
-import type { StepParams } from '../../domain/enums/step-kinds.ts';
+import type { StepParams } from '../../domain/plan/step-kinds.ts';
 import { findLeaderName, MAX_MEMBERS_WITH_ONE_VOTER } from '../../domain/cluster/raft.ts';
 
 type RebootRequest = OperationRequest<'reboot'>;

@@ -1,7 +1,7 @@
 /** The reasons against a quorum recovery, at planning and again before each of its stages. */
 import { memberNames, type MemberName } from '../../domain/common/ids.ts';
 import { findHostLife } from '../../domain/maintenance/signs-of-life.ts';
-import type { OperationRequest, PlannedOperation } from '../../domain/message-params/operations.ts';
+import type { OperationRequest, PlannedOperation } from '../../domain/plan/operations/requests.ts';
 import { isListening, type MemberObservation, type RaftNode } from '../../domain/observation/observation.ts';
 import type { StageGate } from '../../domain/plan/step.ts';
 import { guardDisk, guardStopScript } from '../shared/guard-health.ts';

@@ -1,13 +1,13 @@
 /** Text of the operation `recover-quorum`. */
 import { assertNever } from '../../domain/common/assert-never.ts';
 import { joinRichText, lxdCommand, type RichText, richText } from '../../domain/common/rich-text.ts';
-import type { PlannedOperation } from '../../domain/message-params/operations.ts';
+import type { PlannedOperation } from '../../domain/plan/operations/requests.ts';
 import type {
   DeadMemberSign,
   RecoverQuorumDetails,
   RecoverQuorumRefusals,
   UnfinishedQuorumRecovery,
-} from '../../domain/message-params/recover-quorum.ts';
+} from '../../domain/plan/operations/recover-quorum.ts';
 import type { RaftDamage } from '../../domain/observation/raft-log.ts';
 import type { Plan } from '../../domain/plan/plan.ts';
 import type { PlanStage } from '../../domain/plan/step.ts';

@@ -6,9 +6,9 @@
  */
 import { memberNames } from '../../domain/common/ids.ts';
 import type { Suggestion, ProcedureRules } from '../procedure.ts';
-import { buildNextCommand } from '../../domain/finding/remediation.ts';
-import type { OperationRequest, PlannedOperation } from '../../domain/message-params/operations.ts';
-import type { RecoverQuorumDetails } from '../../domain/message-params/recover-quorum.ts';
+import { buildNextCommand } from '../../domain/remediation/next-command.ts';
+import type { OperationRequest, PlannedOperation } from '../../domain/plan/operations/requests.ts';
+import type { RecoverQuorumDetails } from '../../domain/plan/operations/recover-quorum.ts';
 import type { MemberObservation } from '../../domain/observation/observation.ts';
 import type { StageGate } from '../../domain/plan/step.ts';
 import { findHealingThreshold } from '../shared/healing.ts';
@@ -25,7 +25,7 @@ import type { UnmetCondition, VerificationInput } from '../../domain/verificatio
 import { checkQuorumGate, findQuorumBlockers, guardSilence } from './guards.ts';
 import { findPosition, findSource, selectSurvivors } from './survivors.ts';
 import { isLockedOut, findRaftEntry } from '../../domain/cluster/raft.ts';
-import type { Lockout } from '../../domain/enums/step-kinds.ts';
+import type { Lockout } from '../../domain/plan/step-kinds.ts';
 import { buildStartTargets, verifyDaemons } from '../shared/start.ts';
 
 /** Long enough to repeat a probe that timed out on a busy survivor. Nothing else that closes a gate passes by itself. */

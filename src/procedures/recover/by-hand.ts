@@ -1,7 +1,7 @@
 /** The strategies of `recover` as steps for a person. */
 import { hasDatabase } from '../../domain/cluster/liveness.ts';
 import { memberNames } from '../../domain/common/ids.ts';
-import type { ManualStep } from '../../domain/message-params/shell-command.ts';
+import type { ManualStep } from '../../domain/remediation/shell-command.ts';
 import { change, listNames, type Members, on, part } from '../shared/by-hand.ts';
 import { findHealingThreshold } from '../shared/healing.ts';
 import { buildLiveStatements, findLiveWriter, listOnlineAfterSql, requireLiveWriter } from '../shared/live-rows.ts';

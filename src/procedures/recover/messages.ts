@@ -1,8 +1,8 @@
 /** Text of `recover`: its cards, its strategies, and why a strategy does not apply. */
 import { parseReleaseVersion } from '../../domain/observation/release.ts';
 import { getStoredFacts } from '../../domain/plan/plan-facts.ts';
-import type { RunType } from '../../domain/enums/operation-names.ts';
-import type { PatchParams, StepParams, StepKind } from '../../domain/enums/step-kinds.ts';
+import type { RunType } from '../../domain/common/operation-names.ts';
+import type { PatchParams, StepParams, StepKind } from '../../domain/plan/step-kinds.ts';
 import type { MemberName } from '../../domain/common/ids.ts';
 import { findDowngradeWarning, type Plan } from '../../domain/plan/plan.ts';
 import type { StepParamsOf } from '../../domain/plan/step-type.ts';
@@ -11,13 +11,9 @@ import { truncateSentences, plural, listAll, inflect } from '../../text/grammar.
 import { PATCHED_DOWNTIME, formatHoldAdvice, formatStoredEffects } from '../shared/effect-messages.ts';
 import { MAX_IRREVERSIBLE_LENGTH, formatInstanceImpact } from '../shared/messages.ts';
 import type { ProcedureMessages } from '../procedure.ts';
-import type { Recovery } from '../../domain/enums/strategy-names.ts';
+import type { Recovery } from '../../domain/common/strategy-names.ts';
 import { formatDefaultStageTitle } from '../shared/step-messages.ts';
-import type {
-  StrategyRefusals,
-  DeadRowRefusals,
-  RollbackRefusals,
-} from '../../domain/message-params/refusal-params.ts';
+import type { StrategyRefusals, DeadRowRefusals, RollbackRefusals } from '../../domain/plan/refusal-params.ts';
 import type { RefusalMessages } from '../../text/refusal-messages.ts';
 import { getPackaging } from '../../domain/observation/packaging.ts';
 

@@ -7,7 +7,7 @@ import { sqlLive } from './sql-live.ts';
 import { stopPatchStart } from './stop-patch-start.ts';
 import { unblockDeadRow } from './unblock-dead-row.ts';
 import type { ProcedureRules } from '../procedure.ts';
-import type { Recovery } from '../../domain/enums/strategy-names.ts';
+import type { Recovery } from '../../domain/common/strategy-names.ts';
 
 export const RECOVERY_RULES: { readonly [N in Recovery]: ProcedureRules<N> } = {
   'sql-live': sqlLive,

@@ -3,7 +3,7 @@
  * quorum, at least one incorrect row, and a measured API extension count for that row. Mixed binaries are allowed,
  * because each row gets the count of its own daemon.
  */
-import type { DowntimeParams, PlanWarningParams } from '../../domain/message-params/plan.ts';
+import type { DowntimeParams, PlanWarningParams } from '../../domain/plan/plan-params.ts';
 import type { MemberTarget } from '../../domain/plan/baseline.ts';
 import type { PlanEffects } from '../../domain/plan/effects.ts';
 import {

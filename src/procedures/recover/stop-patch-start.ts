@@ -3,8 +3,8 @@
  * and start them together. Every daemon must be safe to stop. Online members lose their API temporarily. With
  * `--instances stop`, their instances are shut down too and must be counted first.
  */
-import type { StepParams } from '../../domain/enums/step-kinds.ts';
-import type { InstanceImpactParams } from '../../domain/message-params/plan.ts';
+import type { StepParams } from '../../domain/plan/step-kinds.ts';
+import type { InstanceImpactParams } from '../../domain/plan/plan-params.ts';
 import type { PlanEffects } from '../../domain/plan/effects.ts';
 import { guardStopScript } from '../shared/guard-health.ts';
 import { listRunningInstanceCounts, buildCommonWarnings, buildPatchEffects } from '../shared/effects.ts';

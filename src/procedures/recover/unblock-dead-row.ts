@@ -7,7 +7,7 @@
  * and a member without its own file could exit during another member's transaction. The members may apply the file at
  * different times, and the SQL statement's `WHERE` condition makes all but the first a no-op.
  */
-import type { PatchParams } from '../../domain/enums/step-kinds.ts';
+import type { PatchParams } from '../../domain/plan/step-kinds.ts';
 import { isSkewFailure, findNewestFatal, getWaitReason } from '../../domain/diagnosis/facts/log-analysis.ts';
 import { findHostLife } from '../../domain/maintenance/signs-of-life.ts';
 import type { NodeRow, MemberRow } from '../../domain/observation/observation.ts';

@@ -8,7 +8,7 @@ import type {
   DowntimeParams,
   RollbackParams,
   PlanWarningParams,
-} from '../../domain/message-params/plan.ts';
+} from '../../domain/plan/plan-params.ts';
 import { findClusterTrack, isOffTrack } from '../shared/builds.ts';
 import { buildUntouchedInstances, buildCommonWarnings } from '../shared/effects.ts';
 import { listStuckMembers, type VersionChange, includesDowngrade } from '../shared/version-change.ts';

@@ -1,7 +1,7 @@
 /** The conditions for removing a member. They are checked for the plan, and again before each move and the removal. */
 import { memberNames, type MemberName } from '../../domain/common/ids.ts';
 import { findHostLife } from '../../domain/maintenance/signs-of-life.ts';
-import type { LifeSign } from '../../domain/message-params/removal.ts';
+import type { LifeSign } from '../../domain/plan/operations/removal.ts';
 import type { PortState } from '../../domain/observation/removal-facts.ts';
 import { guardAddresses, guardCertificates, guardHosts } from '../shared/guard-members.ts';
 import type { PlannerContext, ReachedMember } from '../shared/planner-context.ts';

@@ -3,7 +3,7 @@ import { sha256 } from '../../domain/common/canonical-json.ts';
 import type { MemberName } from '../../domain/common/ids.ts';
 import { getDaemonRules } from '../../domain/observation/daemon-rules.ts';
 import { canHost } from '../../domain/maintenance/instance-fate.ts';
-import type { AbandonedInstance, RemoveTypes, RescuedInstance } from '../../domain/message-params/removal.ts';
+import type { AbandonedInstance, RemoveTypes, RescuedInstance } from '../../domain/plan/operations/removal.ts';
 import { parseReleaseVersion } from '../../domain/observation/release.ts';
 import {
   type MemberRecord,

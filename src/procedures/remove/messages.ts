@@ -1,13 +1,13 @@
 /** Text of the operation `remove`: its card, its list of records, its refusals and the results of its steps. */
 import { assertNever } from '../../domain/common/assert-never.ts';
-import type { PlannedOperation } from '../../domain/message-params/operations.ts';
+import type { PlannedOperation } from '../../domain/plan/operations/requests.ts';
 import type {
   AbandonedInstance,
   LifeSign,
   RemovalRefusals,
   RemoveTypes,
   RescuedInstance,
-} from '../../domain/message-params/removal.ts';
+} from '../../domain/plan/operations/removal.ts';
 import type { RecordKind } from '../../domain/observation/removal-facts.ts';
 import type { Plan } from '../../domain/plan/plan.ts';
 import { inflect, joinSentences, listAll, listTruncated, plural, quoteOutput } from '../../text/grammar.ts';

@@ -5,11 +5,11 @@
  */
 import { editDistance } from '../../domain/common/edit-distance.ts';
 import { memberNames, type MemberName } from '../../domain/common/ids.ts';
-import { MAX_RESCUED_INSTANCES } from '../../domain/enums/removal-steps.ts';
+import { MAX_RESCUED_INSTANCES } from '../../domain/plan/operations/removal-steps.ts';
 import type { Suggestion, ProcedureRules } from '../procedure.ts';
-import { buildNextCommand } from '../../domain/finding/remediation.ts';
-import type { OperationRequest, PlannedOperation } from '../../domain/message-params/operations.ts';
-import type { RemoveTypes } from '../../domain/message-params/removal.ts';
+import { buildNextCommand } from '../../domain/remediation/next-command.ts';
+import type { OperationRequest, PlannedOperation } from '../../domain/plan/operations/requests.ts';
+import type { RemoveTypes } from '../../domain/plan/operations/removal.ts';
 import { MAX_MEMBER_RECORDS, type RemovalFacts } from '../../domain/observation/removal-facts.ts';
 import type { StageGate } from '../../domain/plan/step.ts';
 import { guardDisk } from '../shared/guard-health.ts';

@@ -1,5 +1,5 @@
 /** The final state of a removal: no survivor lists the member, all of them are online, and their own instances run. */
-import type { PlannedOperation } from '../../domain/message-params/operations.ts';
+import type { PlannedOperation } from '../../domain/plan/operations/requests.ts';
 import { checkCluster } from '../../domain/verification/cluster.ts';
 import { checkHost } from '../../domain/verification/host.ts';
 import { checkMember } from '../../domain/verification/member.ts';

@@ -1,6 +1,6 @@
 /** `renew-certificate` as steps for a person. */
 import { memberNames } from '../../domain/common/ids.ts';
-import type { ManualStep } from '../../domain/message-params/shell-command.ts';
+import type { ManualStep } from '../../domain/remediation/shell-command.ts';
 import { change, expire, listNames, on, part } from '../shared/by-hand.ts';
 import { listHealingRisks } from '../shared/healing.ts';
 import type { PlannerContext, ReachedMember } from '../shared/planner-context.ts';

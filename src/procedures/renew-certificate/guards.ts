@@ -1,6 +1,6 @@
 /** The reasons against replacing the cluster certificate, at planning and again before each change. */
-import type { SuppliedPairProblem } from '../../domain/message-params/certificate.ts';
-import type { OperationRequest, PlannedOperation } from '../../domain/message-params/operations.ts';
+import type { SuppliedPairProblem } from '../../domain/plan/operations/certificate.ts';
+import type { OperationRequest, PlannedOperation } from '../../domain/plan/operations/requests.ts';
 import type { StageGate } from '../../domain/plan/step.ts';
 import { guardUnasked } from '../shared/guard-health.ts';
 import { guardHosts, guardMembers } from '../shared/guard-members.ts';

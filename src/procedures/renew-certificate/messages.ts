@@ -4,8 +4,8 @@ import type {
   CertificateRefusals,
   RenewalMethod,
   SuppliedPairProblem,
-} from '../../domain/message-params/certificate.ts';
-import type { PlannedOperation } from '../../domain/message-params/operations.ts';
+} from '../../domain/plan/operations/certificate.ts';
+import type { PlannedOperation } from '../../domain/plan/operations/requests.ts';
 import type { Plan } from '../../domain/plan/plan.ts';
 import type { PlanStage } from '../../domain/plan/step.ts';
 import type { StepRecord } from '../../domain/run/run.ts';

@@ -1,9 +1,9 @@
 /** Decides how the certificate is replaced, on which members, and where the pair comes from. */
 import type { MemberName } from '../../domain/common/ids.ts';
 import { listFailedDials } from '../../domain/diagnosis/facts/dial-errors.ts';
-import type { PairOrigin } from '../../domain/enums/certificate-steps.ts';
-import type { RenewalMethod } from '../../domain/message-params/certificate.ts';
-import type { OperationRequest } from '../../domain/message-params/operations.ts';
+import type { PairOrigin } from '../../domain/plan/operations/certificate-steps.ts';
+import type { RenewalMethod } from '../../domain/plan/operations/certificate.ts';
+import type { OperationRequest } from '../../domain/plan/operations/requests.ts';
 import type { CertificateFacts } from '../../domain/observation/observation.ts';
 import { inPhase, type PlannerContext, type ReachedMember, selectApprovedOrFirst } from '../shared/planner-context.ts';
 import { hasDatabase, isOnline } from '../../domain/cluster/liveness.ts';

@@ -1,7 +1,7 @@
 /** The reasons against a restart, at planning and again before each daemon. */
 import { memberNames, type MemberName } from '../../domain/common/ids.ts';
-import type { OperationRequest, PlannedOperation } from '../../domain/message-params/operations.ts';
-import type { StopBlocker } from '../../domain/message-params/stop-gate.ts';
+import type { OperationRequest, PlannedOperation } from '../../domain/plan/operations/requests.ts';
+import type { StopBlocker } from '../../domain/maintenance/stop-results.ts';
 import type { RunningOperation } from '../../domain/observation/maintenance-facts.ts';
 import type { StageGate } from '../../domain/plan/step.ts';
 import { guardHealing } from '../shared/healing.ts';

@@ -1,6 +1,6 @@
 /** Text of the operation `restart`. */
-import type { PlannedOperation } from '../../domain/message-params/operations.ts';
-import type { RestartDetails, RestartRefusals } from '../../domain/message-params/restart.ts';
+import type { PlannedOperation } from '../../domain/plan/operations/requests.ts';
+import type { RestartDetails, RestartRefusals } from '../../domain/plan/operations/restart.ts';
 import type { Plan } from '../../domain/plan/plan.ts';
 import type { PlanStage } from '../../domain/plan/step.ts';
 import { formatReported, inflect, listTruncated, plural, quoteOutput } from '../../text/grammar.ts';

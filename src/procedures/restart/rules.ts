@@ -2,8 +2,8 @@
  * The operation `restart` gives each selected member a new LXD process without stopping its instances. With `--snapd`,
  * it restarts snapd instead and leaves LXD alone.
  */
-import type { OperationRequest, PlannedOperation } from '../../domain/message-params/operations.ts';
-import type { RestartDetails } from '../../domain/message-params/restart.ts';
+import type { OperationRequest, PlannedOperation } from '../../domain/plan/operations/requests.ts';
+import type { RestartDetails } from '../../domain/plan/operations/restart.ts';
 import { findHealingThreshold } from '../shared/healing.ts';
 import type { PlannerContext, ReachedMember } from '../shared/planner-context.ts';
 import { getPlanRunId } from '../shared/stage-drafts.ts';

@@ -1,5 +1,5 @@
 /** Decides which daemons a restart covers, and how each of them is restarted. */
-import type { OperationRequest } from '../../domain/message-params/operations.ts';
+import type { OperationRequest } from '../../domain/plan/operations/requests.ts';
 import { listApprovedMembers, type PlannerContext, type ReachedMember } from '../shared/planner-context.ts';
 import { listLiving } from '../../domain/cluster/history.ts';
 import { hasFinding, listRequestedMembers } from '../shared/start.ts';

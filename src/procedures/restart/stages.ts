@@ -1,5 +1,5 @@
 /** The stages of a restart: first the daemons that are down, and then the online ones, one at a time. */
-import type { StepParams } from '../../domain/enums/step-kinds.ts';
+import type { StepParams } from '../../domain/plan/step-kinds.ts';
 import type { StageGate } from '../../domain/plan/step.ts';
 import { buildHealingDeferral, findHealingThreshold } from '../shared/healing.ts';
 import type { PlannerContext, ReachedMember } from '../shared/planner-context.ts';

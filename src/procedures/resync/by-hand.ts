@@ -1,7 +1,7 @@
 /** `resync` as steps for a person. */
 import { isOnline } from '../../domain/cluster/liveness.ts';
-import type { OperationRequest } from '../../domain/message-params/operations.ts';
-import type { ManualStep } from '../../domain/message-params/shell-command.ts';
+import type { OperationRequest } from '../../domain/plan/operations/requests.ts';
+import type { ManualStep } from '../../domain/remediation/shell-command.ts';
 import { change, expire, LIFETIME_MIN, listNames, on, part } from '../shared/by-hand.ts';
 import type { PlannerContext } from '../shared/planner-context.ts';
 import { listRequestedMembers } from '../shared/start.ts';

@@ -1,6 +1,6 @@
 /** Text of the operation `resync`. */
-import type { PlannedOperation } from '../../domain/message-params/operations.ts';
-import type { ResyncRefusals } from '../../domain/message-params/resync.ts';
+import type { PlannedOperation } from '../../domain/plan/operations/requests.ts';
+import type { ResyncRefusals } from '../../domain/plan/operations/resync.ts';
 import type { PlanStage } from '../../domain/plan/step.ts';
 import { inflect, listTruncated } from '../../text/grammar.ts';
 import type { RefusalMessages } from '../../text/refusal-messages.ts';

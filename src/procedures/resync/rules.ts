@@ -3,9 +3,9 @@
  * That loses nothing only while the other members have a quorum, which is checked again before each change.
  */
 import { memberNames, type MemberName } from '../../domain/common/ids.ts';
-import type { StepParams } from '../../domain/enums/step-kinds.ts';
+import type { StepParams } from '../../domain/plan/step-kinds.ts';
 import { getBlockerCheck } from '../../domain/maintenance/stop-gate.ts';
-import type { OperationRequest, PlannedOperation } from '../../domain/message-params/operations.ts';
+import type { OperationRequest, PlannedOperation } from '../../domain/plan/operations/requests.ts';
 import { guardDisk, guardStopScript, guardUnasked } from '../shared/guard-health.ts';
 import type { PlannerContext, ReachedMember } from '../shared/planner-context.ts';
 import { type Reason, refuseIf, refuseMembersIf } from '../shared/reasons.ts';

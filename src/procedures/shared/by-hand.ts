@@ -1,5 +1,5 @@
 /** The parts that the repairs by hand have in common. */
-import type { ManualStep, MemberCommand, ShellCommand } from '../../domain/message-params/shell-command.ts';
+import type { ManualStep, MemberCommand, ShellCommand } from '../../domain/remediation/shell-command.ts';
 import { listTruncated } from '../../text/grammar.ts';
 import type { PlannerContext, ReachedMember } from './planner-context.ts';
 

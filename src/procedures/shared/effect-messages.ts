@@ -8,7 +8,7 @@ import type {
   FollowUpParams,
   IrreversibleParams,
   RollbackParams,
-} from '../../domain/message-params/plan.ts';
+} from '../../domain/plan/plan-params.ts';
 import { listAll, inflect, listTruncated } from '../../text/grammar.ts';
 import { formatScheduledTime } from '../../text/time.ts';
 import { formatUnknownCode } from '../../text/unknown-code.ts';

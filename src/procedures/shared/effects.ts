@@ -8,7 +8,7 @@ import type {
   PlanWarningParams,
   IrreversibleParams,
   RollbackParams,
-} from '../../domain/message-params/plan.ts';
+} from '../../domain/plan/plan-params.ts';
 import { parseReleaseVersion } from '../../domain/observation/release.ts';
 import type { PlanEffects } from '../../domain/plan/effects.ts';
 import { isDevmode } from './manual-commands.ts';

@@ -2,9 +2,9 @@
 import type { MemberName } from '../../domain/common/ids.ts';
 import { risksSecondCopy } from '../../domain/finding/finding.ts';
 import { isInterrupted } from '../../domain/maintenance/instance-fate.ts';
-import type { EvacuationOptions } from '../../domain/message-params/evacuation.ts';
-import type { OperationRequest } from '../../domain/message-params/operations.ts';
-import type { InstanceFate, StopAssessment } from '../../domain/message-params/stop-gate.ts';
+import type { EvacuationOptions } from '../../domain/plan/operations/evacuation.ts';
+import type { OperationRequest } from '../../domain/plan/operations/requests.ts';
+import type { InstanceFate, StopAssessment } from '../../domain/maintenance/stop-results.ts';
 import { DEFAULT_REBOOT_SETTINGS, type RebootSettings } from '../../domain/observation/cluster-config.ts';
 import type { Suggestion } from '../procedure.ts';
 import { guardIdentities, guardMembers } from './guard-members.ts';

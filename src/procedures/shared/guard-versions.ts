@@ -5,7 +5,7 @@
  */
 import { isSupported, type NodeRow } from '../../domain/observation/observation.ts';
 import { type Release, type Track, findTrack } from '../../domain/observation/release.ts';
-import type { RefusalParams } from '../../domain/message-params/refusal-params.ts';
+import type { RefusalParams } from '../../domain/plan/refusal-params.ts';
 import { groupBy } from './builds.ts';
 import { listLatentSkewRows } from './live-rows.ts';
 import { refuseMembersIf, refuseIf, type Reason } from './reasons.ts';

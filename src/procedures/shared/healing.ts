@@ -4,7 +4,7 @@
  * daemon uses its own in-memory copy. Otherwise the patch file sets it. The original value is restored after
  * verification.
  */
-import type { PlanWarningParams } from '../../domain/message-params/plan.ts';
+import type { PlanWarningParams } from '../../domain/plan/plan-params.ts';
 import type { Reason } from './reasons.ts';
 import { getPlanRunId, type StageDraft } from './stage-drafts.ts';
 import { inPhase, type PlannerContext, type ReachedMember } from './planner-context.ts';

@@ -3,7 +3,7 @@
  * member's row gets the API extension count of its running daemon. The row of a crash-looping or stopped member gets
  * the count of its installed binary. A waiting member is skipped, because it rewrites its own row within a minute.
  */
-import type { PatchParams } from '../../domain/enums/step-kinds.ts';
+import type { PatchParams } from '../../domain/plan/step-kinds.ts';
 import { groupBy } from './builds.ts';
 import { uniqueAscending } from './patch.ts';
 import { selectApprovedOrFirst, inPhase, type PlannerContext, type ReachedMember } from './planner-context.ts';

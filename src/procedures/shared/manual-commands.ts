@@ -2,9 +2,9 @@
  * Builds commands that an operator can run manually, filled in with this cluster's values. The caller decides whether
  * they apply.
  */
-import type { MemberCommand, ShellCommand } from '../../domain/message-params/shell-command.ts';
+import type { MemberCommand, ShellCommand } from '../../domain/remediation/shell-command.ts';
 import { memberNames, type MemberName } from '../../domain/common/ids.ts';
-import type { ManualRefreshParams, VersionMove } from '../../domain/message-params/actions.ts';
+import type { ManualRefreshParams, VersionMove } from '../../domain/plan/actions.ts';
 import { listInstalledSeries } from '../../domain/observation/release.ts';
 import { groupBy, findNewestBuild, findClusterTrack, isOffTrack, type Build } from './builds.ts';
 import type { PlannerContext, ReachedMember } from './planner-context.ts';

@@ -2,13 +2,13 @@
 import type { Plan } from '../../domain/plan/plan.ts';
 import type { PlanStage } from '../../domain/plan/step.ts';
 import { listTruncated, inflect, plural } from '../../text/grammar.ts';
-import type { InstanceFate } from '../../domain/message-params/stop-gate.ts';
+import type { InstanceFate } from '../../domain/maintenance/stop-results.ts';
 import { formatFate, formatInstance, listInstances } from '../../text/stop-gate.ts';
-import type { StepKind } from '../../domain/enums/step-kinds.ts';
-import type { EvacuationOptions, EvacuationRefusals } from '../../domain/message-params/evacuation.ts';
+import type { StepKind } from '../../domain/plan/step-kinds.ts';
+import type { EvacuationOptions, EvacuationRefusals } from '../../domain/plan/operations/evacuation.ts';
 import type { RefusalMessages } from '../../text/refusal-messages.ts';
 import type { ProcedureMessages } from '../procedure.ts';
-import type { RunType } from '../../domain/enums/operation-names.ts';
+import type { RunType } from '../../domain/common/operation-names.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
 
 export function formatUnaffectedInstances({ baseline, starts }: Plan, pkg: Packaging): string {

@@ -3,7 +3,7 @@
  * more API extensions than the members' binary has, but only if the row still has the schema and one of the counts that
  * the probe read. A row that has changed since is left alone. The step that writes the statement adds its expiry time.
  */
-import type { PatchParams } from '../../domain/enums/step-kinds.ts';
+import type { PatchParams } from '../../domain/plan/step-kinds.ts';
 import { getHealingPatchParams } from './healing.ts';
 import type { PlannerContext } from './planner-context.ts';
 

@@ -1,5 +1,5 @@
 /** The planner's context: the diagnosis's context, the request, and the members' common LXD binary. */
-import type { StepKind } from '../../domain/enums/step-kinds.ts';
+import type { StepKind } from '../../domain/plan/step-kinds.ts';
 import type { RunId } from '../../domain/common/ids.ts';
 import type { Diagnosis, InstalledCount, MemberAssessment } from '../../domain/diagnosis/types.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
@@ -14,7 +14,7 @@ import type { ReleaseTable } from '../../domain/observation/release.ts';
 import type { RollbackTarget } from '../../domain/plan/effects.ts';
 import type { PlanStage } from '../../domain/plan/step.ts';
 import type { MaintenanceObservation } from '../../domain/observation/maintenance-facts.ts';
-import type { PlannedOperation } from '../../domain/message-params/operations.ts';
+import type { PlannedOperation } from '../../domain/plan/operations/requests.ts';
 import { withoutStaleEntries } from './stale-entries.ts';
 import { getLastKnown } from '../../domain/cluster/freshness.ts';
 import {

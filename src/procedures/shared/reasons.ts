@@ -1,7 +1,7 @@
 /** Helpers that build refusal reasons, so that a guard needs only one expression per condition. */
-import type { RefusalCode } from '../../domain/enums/refusal-codes.ts';
+import type { RefusalCode } from '../../domain/finding/refusal-codes.ts';
 import type { MemberName } from '../../domain/common/ids.ts';
-import type { RefusalParams } from '../../domain/message-params/refusal-params.ts';
+import type { RefusalParams } from '../../domain/plan/refusal-params.ts';
 
 export interface Reason {
   readonly code: RefusalCode;

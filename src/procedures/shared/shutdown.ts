@@ -1,7 +1,7 @@
 /** What an online daemon does with its running operations and sessions when a step stops it. */
 import { isOnline } from '../../domain/cluster/liveness.ts';
 import type { MemberName } from '../../domain/common/ids.ts';
-import type { StepParams } from '../../domain/enums/step-kinds.ts';
+import type { StepParams } from '../../domain/plan/step-kinds.ts';
 import { getDaemonRules } from '../../domain/observation/daemon-rules.ts';
 import { findMaintenanceFacts } from '../../domain/maintenance/stop-gate.ts';
 import type { RunningOperation } from '../../domain/observation/maintenance-facts.ts';

@@ -2,7 +2,7 @@
  * Stage builders and timeouts that several strategies share. Stages run in sequence, and the steps within a stage run
  * in parallel. The scripts for the members are compiled elsewhere from these values.
  */
-import type { PatchParams, StepParams } from '../../domain/enums/step-kinds.ts';
+import type { PatchParams, StepParams } from '../../domain/plan/step-kinds.ts';
 import { requireRunId, type RunId } from '../../domain/common/ids.ts';
 import type { PlannerContext, ReachedMember } from './planner-context.ts';
 import type { StageGate } from '../../domain/plan/step.ts';

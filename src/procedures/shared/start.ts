@@ -1,6 +1,6 @@
 /** The guards, targets and verification of the procedures that start daemons. */
 import { memberNames, type MemberName } from '../../domain/common/ids.ts';
-import type { OperationRequest } from '../../domain/message-params/operations.ts';
+import type { OperationRequest } from '../../domain/plan/operations/requests.ts';
 import { guardLeftovers, guardUnreadChanges } from './guard-health.ts';
 import { guardCertificates, guardHosts } from './guard-members.ts';
 import type { PlannerContext, ReachedMember } from './planner-context.ts';

@@ -1,6 +1,6 @@
 /** The title of each step type, which a procedure may replace with a more specific one. */
-import type { StepParams } from '../../domain/enums/step-kinds.ts';
-import type { RunType } from '../../domain/enums/operation-names.ts';
+import type { StepParams } from '../../domain/plan/step-kinds.ts';
+import type { RunType } from '../../domain/common/operation-names.ts';
 import type { PlanStage } from '../../domain/plan/step.ts';
 import { formatUnknownCode } from '../../text/unknown-code.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';

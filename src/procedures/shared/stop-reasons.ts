@@ -2,7 +2,7 @@
 import type { MemberName } from '../../domain/common/ids.ts';
 import type { StopTime } from '../../domain/maintenance/running-operations.ts';
 import { assessStop, type StopGateInput } from '../../domain/maintenance/stop-gate.ts';
-import type { StopAssessment, StopBlocker } from '../../domain/message-params/stop-gate.ts';
+import type { StopAssessment, StopBlocker } from '../../domain/maintenance/stop-results.ts';
 import type { PlannerContext } from './planner-context.ts';
 import type { Reason } from './reasons.ts';
 

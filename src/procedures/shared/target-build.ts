@@ -4,7 +4,7 @@
  * the result is a refusal reason, never a guess.
  */
 import { getCommonFixStatus } from '../../domain/diagnosis/facts/installed-binary.ts';
-import type { TargetRefusalParams } from '../../domain/message-params/refusal-params.ts';
+import type { TargetRefusalParams } from '../../domain/plan/refusal-params.ts';
 import { getPlatform } from '../../domain/observation/package-version.ts';
 import { listInstalledSeries, parseReleaseVersion, type Release, findTrack } from '../../domain/observation/release.ts';
 import { findClusterTrack, isOffTrack } from './builds.ts';

@@ -1,5 +1,5 @@
 /** Stages that bring members to one build: refresh them in parallel, then correct the nodes table if necessary. */
-import type { StepParams } from '../../domain/enums/step-kinds.ts';
+import type { StepParams } from '../../domain/plan/step-kinds.ts';
 import type { RunId } from '../../domain/common/ids.ts';
 import { getHealingPatchParams, withHealingDisabled } from './healing.ts';
 import type { PlannerContext, ReachedMember } from './planner-context.ts';

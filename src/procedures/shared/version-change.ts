@@ -4,8 +4,8 @@
  * 5.21.4 and 6.4), it can do so only if no other row records a newer version.
  */
 import { findInstalledBinary, isBinaryReplaced } from '../../domain/diagnosis/facts/installed-binary.ts';
-import type { PatchParams } from '../../domain/enums/step-kinds.ts';
-import type { TargetRefusalParams } from '../../domain/message-params/refusal-params.ts';
+import type { PatchParams } from '../../domain/plan/step-kinds.ts';
+import type { TargetRefusalParams } from '../../domain/plan/refusal-params.ts';
 import type { NodeRow } from '../../domain/observation/observation.ts';
 import { getPlatform } from '../../domain/observation/package-version.ts';
 import { uniqueAscending } from './patch.ts';

@@ -2,7 +2,7 @@
 import { isReady } from '../../domain/cluster/liveness.ts';
 import { isBinaryReplaced } from '../../domain/diagnosis/facts/installed-binary.ts';
 import type { PlanEffects, UpgradeFacts } from '../../domain/plan/effects.ts';
-import type { DowntimeCause, IrreversibleParams, PlanWarningParams } from '../../domain/message-params/plan.ts';
+import type { DowntimeCause, IrreversibleParams, PlanWarningParams } from '../../domain/plan/plan-params.ts';
 import { buildCommonWarnings, listRunningInstanceCounts } from '../shared/effects.ts';
 import { getLocalSchema, includesDowngrade, listStuckMembers, type VersionChange } from '../shared/version-change.ts';
 import type { PlannerContext } from '../shared/planner-context.ts';

@@ -5,7 +5,7 @@
  */
 import { isReady } from '../../domain/cluster/liveness.ts';
 import { findNewestFatal, isSkewFailure } from '../../domain/diagnosis/facts/log-analysis.ts';
-import type { RefusalCode } from '../../domain/enums/refusal-codes.ts';
+import type { RefusalCode } from '../../domain/finding/refusal-codes.ts';
 import type { FindingKind } from '../../domain/finding/finding-kinds.ts';
 import { compareVersions, listLtsSeriesBetween, findTrack } from '../../domain/observation/release.ts';
 import { guardFindings, guardHealth } from '../shared/guard-health.ts';

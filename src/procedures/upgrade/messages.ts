@@ -1,5 +1,5 @@
 /** Text of `upgrade`. */
-import type { UpgradeRefusals } from '../../domain/message-params/refusal-params.ts';
+import type { UpgradeRefusals } from '../../domain/plan/refusal-params.ts';
 import {
   listAll,
   listTruncated,
@@ -10,7 +10,7 @@ import {
   shortVersion,
 } from '../../text/grammar.ts';
 import type { RefusalMessages } from '../../text/refusal-messages.ts';
-import type { IrreversibleParams, PlanWarningParams } from '../../domain/message-params/plan.ts';
+import type { IrreversibleParams, PlanWarningParams } from '../../domain/plan/plan-params.ts';
 import type { ClientSession } from '../../domain/observation/snap-updates.ts';
 import type { UpgradeFacts } from '../../domain/plan/effects.ts';
 import { findPreviousRevision, isDowngrade, type Plan } from '../../domain/plan/plan.ts';

@@ -1,6 +1,6 @@
 /** Compares the staged snap's host requirements and removed features with what the cluster has and uses. */
 import { compareVersions } from '../../domain/observation/release.ts';
-import type { IrreversibleParams, PlanWarningParams } from '../../domain/message-params/plan.ts';
+import type { IrreversibleParams, PlanWarningParams } from '../../domain/plan/plan-params.ts';
 import { groupBy } from '../shared/builds.ts';
 import { findHealingThreshold } from '../shared/healing.ts';
 import type { Reason } from '../shared/reasons.ts';

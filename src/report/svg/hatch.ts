@@ -3,7 +3,7 @@
  * rasterize it when printing, which turns a page of a few hundred kilobytes into many megabytes.
  */
 import { assertNever } from '../../domain/common/assert-never.ts';
-import type { MemberState } from '../../domain/timeline/timeline.ts';
+import type { MemberState } from '../../domain/cluster/member-state.ts';
 import { round } from './frame.ts';
 
 interface Box {

@@ -1,5 +1,5 @@
 /** Draws a member's swimlane: one bar per state, with a gradient where the exact time of a state change is unknown. */
-import type { MemberState } from '../../domain/timeline/timeline.ts';
+import type { MemberState } from '../../domain/cluster/member-state.ts';
 import { escapeXml } from '../escape-xml.ts';
 import type { Swimlane, StateSegment } from '../../domain/incident/swimlanes.ts';
 import { STATE_LABELS } from '../../messages/report/common.ts';

@@ -1,6 +1,6 @@
 /** Draws the legend for the colors, patterns, letters and shapes that appear in the chart. */
 import type { OrderedEntry } from '../../domain/timeline/timeline-order.ts';
-import { MEMBER_STATES, type MemberState } from '../../domain/timeline/timeline.ts';
+import { MEMBER_STATES, type MemberState } from '../../domain/cluster/member-state.ts';
 import type { Swimlane } from '../../domain/incident/swimlanes.ts';
 import { getDisplayKind, STATE_LABELS } from '../../messages/report/common.ts';
 import { round, estimateTextWidth } from './frame.ts';

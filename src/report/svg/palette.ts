@@ -3,7 +3,7 @@
  * so they remain distinguishable for color-blind readers and in grayscale print. The hues are based on the Okabe-Ito
  * palette.
  */
-import { MEMBER_STATES, type MemberState } from '../../domain/timeline/timeline.ts';
+import { MEMBER_STATES, type MemberState } from '../../domain/cluster/member-state.ts';
 
 /** `auto` follows the reader's color scheme preference and works only in a browser. */
 export type Theme = 'light' | 'dark' | 'auto';

@@ -1,7 +1,7 @@
 /** Sets up a simulated member for the access modes in which its key can only run `lockstep-member`. */
 import { chmodSync, mkdirSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { STEP_GROUPS } from '../../domain/enums/step-groups.ts';
+import { STEP_GROUPS } from '../../domain/plan/step-groups.ts';
 import type { AccessMode } from '../../domain/observation/cluster-config.ts';
 import { buildInstalledProgram, PROGRAM_PATH } from '../../lxd/program.ts';
 import { buildMemberPath } from './fake-tools.ts';

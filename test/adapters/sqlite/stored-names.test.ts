@@ -1,11 +1,12 @@
 import { expect, test } from 'vitest';
 import { MIGRATIONS } from '../../../src/adapters/sqlite/migrations.ts';
-import { OPERATIONS } from '../../../src/domain/enums/operation-names.ts';
-import { GROUP_BY_STEP } from '../../../src/domain/enums/step-groups.ts';
-import { STRATEGIES } from '../../../src/domain/enums/strategy-names.ts';
+import { OPERATIONS } from '../../../src/domain/common/operation-names.ts';
+import { GROUP_BY_STEP } from '../../../src/domain/plan/step-groups.ts';
+import { STRATEGIES } from '../../../src/domain/common/strategy-names.ts';
 import { FINDING_KINDS } from '../../../src/domain/finding/finding-kinds.ts';
 import { RUN_STATES, STEP_STATES } from '../../../src/domain/run/run.ts';
-import { MEMBER_STATES, TIMELINE_KINDS } from '../../../src/domain/timeline/timeline.ts';
+import { TIMELINE_KINDS } from '../../../src/domain/timeline/timeline.ts';
+import { MEMBER_STATES } from '../../../src/domain/cluster/member-state.ts';
 
 // An older version would misread a new name. If this format has been released, append a migration instead of updating
 // the snapshot.

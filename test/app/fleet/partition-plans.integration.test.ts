@@ -1,6 +1,6 @@
 /** In a partition, every plan is refused, loses no write, or announces a loss that then ends. The simulator is the judge. */
 import { describe, expect, test } from 'vitest';
-import { RUN_TYPES } from '../../../src/domain/enums/operation-names.ts';
+import { RUN_TYPES } from '../../../src/domain/common/operation-names.ts';
 import { updateLeader } from '../../../src/simulator/model/raft.ts';
 import { findScenario } from '../../../src/simulator/scenarios.ts';
 import { servesDatabase } from '../../simulator/model-readers.ts';

@@ -2,7 +2,7 @@
 import { downgradedAll, planAndFormat } from '../../support/decisions/planning.ts';
 import { expect, test } from 'vitest';
 import type { Block, Message } from '../../../src/chat/message.ts';
-import { NO_IMPACT } from '../../../src/domain/message-params/impact.ts';
+import { NO_IMPACT } from '../../../src/domain/cluster/impact.ts';
 import { refusalData } from '../../../src/chat/views/answers.ts';
 import { checkMatrixBlocks } from '../../../src/chat/views/checks.ts';
 import { explanationData, explanationMessage, FULL_DEPTH } from '../../../src/chat/views/explanation.ts';

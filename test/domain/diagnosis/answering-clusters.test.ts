@@ -1,5 +1,5 @@
 /** Faults that show in heartbeats, rows and logs while the daemons still answer. */
-import { findRequest } from '../../../src/domain/finding/remediation-step.ts';
+import { findRequest } from '../../../src/domain/remediation/remediation-step.ts';
 import { formatInstructions } from '../../../src/chat/views/remediation.ts';
 import { describe, expect, test } from 'vitest';
 import {

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { fromProcessName } from '../../../src/domain/cluster/instances.ts';
 import { assessImpact } from '../../../src/domain/problems/instances.ts';
-import { IMPACT_GROUPS, NO_IMPACT, toInstanceGroup } from '../../../src/domain/message-params/impact.ts';
+import { IMPACT_GROUPS, NO_IMPACT, toInstanceGroup } from '../../../src/domain/cluster/impact.ts';
 import type { DeadDeclaration, Reachability } from '../../../src/domain/observation/observation.ts';
 import { formatImpact } from '../../../src/messages/impact.ts';
 import { diagnose } from '../../../src/planner/triage.ts';

@@ -2,7 +2,7 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { assessHealth } from '../../../src/domain/diagnosis/health.ts';
-import { CHECK_IDS } from '../../../src/domain/enums/check-ids.ts';
+import { CHECK_IDS } from '../../../src/domain/finding/check-ids.ts';
 import type { MemberFacts } from '../../../src/domain/observation/observation.ts';
 import { arbitraryObservationSpec } from '../../support/observation/arbitrary-observation.ts';
 import { diagnoseSpec, summarizeSpecFindings } from '../../support/decisions/diagnosis.ts';

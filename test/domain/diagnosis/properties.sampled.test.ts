@@ -1,9 +1,9 @@
 /** Invariants of the diagnosis that hold for every observation, including self-contradictory ones. */
 import { findFirstStepOperation } from '../../../src/planner/remediation/first-step.ts';
-import { findPerformingCommand } from '../../../src/domain/finding/remediation-step.ts';
+import { findPerformingCommand } from '../../../src/domain/remediation/remediation-step.ts';
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { STRATEGIES } from '../../../src/domain/enums/strategy-names.ts';
+import { STRATEGIES } from '../../../src/domain/common/strategy-names.ts';
 import { checkVersionChange } from '../../../src/domain/diagnosis/versions/check-version-change.ts';
 import type { FindingKind } from '../../../src/domain/finding/finding-kinds.ts';
 import { sortByCause } from '../../../src/domain/finding/checks.ts';

@@ -4,7 +4,7 @@
  */
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { STRATEGIES } from '../../../src/domain/enums/strategy-names.ts';
+import { STRATEGIES } from '../../../src/domain/common/strategy-names.ts';
 import { checkVersionChange } from '../../../src/domain/diagnosis/versions/check-version-change.ts';
 import { diagnose } from '../../../src/planner/triage.ts';
 import { arbitraryObservationSpec } from '../../support/observation/arbitrary-observation.ts';

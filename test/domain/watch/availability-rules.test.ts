@@ -4,7 +4,8 @@
 import { describe, expect, test } from 'vitest';
 import { FINDING_KINDS, type FindingKind } from '../../../src/domain/finding/finding-kinds.ts';
 import { requireMemberName } from '../../../src/domain/common/ids.ts';
-import { MEMBER_STATES, type MemberState, type TimelineEntry } from '../../../src/domain/timeline/timeline.ts';
+import type { TimelineEntry } from '../../../src/domain/timeline/timeline.ts';
+import { MEMBER_STATES, type MemberState } from '../../../src/domain/cluster/member-state.ts';
 import {
   computeAvailability,
   type AvailabilityHistory,

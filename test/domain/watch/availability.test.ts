@@ -1,7 +1,8 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { requireMemberName } from '../../../src/domain/common/ids.ts';
-import { MEMBER_STATES, type MemberState, type TimelineEntry } from '../../../src/domain/timeline/timeline.ts';
+import type { TimelineEntry } from '../../../src/domain/timeline/timeline.ts';
+import { MEMBER_STATES, type MemberState } from '../../../src/domain/cluster/member-state.ts';
 import { computeAvailability, computeHistory } from '../../../src/domain/watch/availability.ts';
 import { anEntry } from '../../support/records/timeline-entry.ts';
 

@@ -4,7 +4,7 @@
  * asserts it. Everything else is checked by the invariants.
  */
 import type fc from 'fast-check';
-import type { StepKind } from '../../../src/domain/enums/step-kinds.ts';
+import type { StepKind } from '../../../src/domain/plan/step-kinds.ts';
 import { isEnded, type Run } from '../../../src/domain/run/run.ts';
 import { isSending, flushEventLoop } from './gates.ts';
 import type { Fault } from './members.ts';

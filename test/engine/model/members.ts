@@ -3,7 +3,7 @@
  * the test injects. Each call of a step must belong to a stored run's plan. A command whose connection was lost can still
  * take effect until its timeout expires.
  */
-import type { StepKind } from '../../../src/domain/enums/step-kinds.ts';
+import type { StepKind } from '../../../src/domain/plan/step-kinds.ts';
 import { assertNever } from '../../../src/domain/common/assert-never.ts';
 import { requireMemberName } from '../../../src/domain/common/ids.ts';
 import type { PlanStep } from '../../../src/domain/plan/step.ts';

@@ -3,7 +3,7 @@
  * checks the invariants.
  */
 import fc from 'fast-check';
-import type { StepKind } from '../../../src/domain/enums/step-kinds.ts';
+import type { StepKind } from '../../../src/domain/plan/step-kinds.ts';
 import { isEnded } from '../../../src/domain/run/run.ts';
 import { verifyChain } from '../../../src/domain/timeline/timeline-chain.ts';
 import { aCluster } from '../../support/observation/cluster.ts';

@@ -4,7 +4,7 @@
  */
 import fc from 'fast-check';
 import { afterAll, expect, test } from 'vitest';
-import { STRATEGIES } from '../../../src/domain/enums/strategy-names.ts';
+import { STRATEGIES } from '../../../src/domain/common/strategy-names.ts';
 import { IS_LONG_SUITE, propertyRuns } from '../../support/runner/sampling.ts';
 import { inMemory, onDisk } from './disks.ts';
 import { play, sequences, MODEL_SETUP } from './play.ts';

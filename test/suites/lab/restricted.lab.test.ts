@@ -8,8 +8,8 @@
 import { spawnSync } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import type { StepGroup } from '../../../src/domain/enums/step-groups.ts';
-import type { Strategy } from '../../../src/domain/enums/strategy-names.ts';
+import type { StepGroup } from '../../../src/domain/plan/step-groups.ts';
+import type { Strategy } from '../../../src/domain/common/strategy-names.ts';
 import { type Lab, startLab } from '../../tools/lab/lab.ts';
 import { DATABASE, REVISIONS, type Revision } from '../../tools/lab/machines.ts';
 import type { ScenarioName } from '../../tools/lab/scenarios.ts';

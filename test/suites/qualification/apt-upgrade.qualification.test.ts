@@ -7,7 +7,7 @@
  * @covers src/procedures/upgrade
  */
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
-import { STEP_GROUPS } from '../../../src/domain/enums/step-groups.ts';
+import { STEP_GROUPS } from '../../../src/domain/plan/step-groups.ts';
 import type { Packaging } from '../../../src/domain/observation/packaging.ts';
 import type { HoldPoint } from '../../tools/matrix/child.ts';
 import { listForeignWords } from '../../support/text/foreign-words.ts';

@@ -6,7 +6,7 @@
  * @covers commands/recover.ts src/lxd/data/releases.json src/procedures/recover
  */
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
-import type { Strategy } from '../../../src/domain/enums/strategy-names.ts';
+import type { Strategy } from '../../../src/domain/common/strategy-names.ts';
 import { fetchPair, type Lab, startLab } from '../../tools/lab/lab.ts';
 import { REVISIONS, type Revision } from '../../tools/lab/machines.ts';
 import {

@@ -2,8 +2,8 @@
  * The expected results of the cluster contract for each scenario: the findings with their members, and the plan or the
  * refusal.
  */
-import type { RefusalCode } from '../../../src/domain/enums/refusal-codes.ts';
-import type { Strategy } from '../../../src/domain/enums/strategy-names.ts';
+import type { RefusalCode } from '../../../src/domain/finding/refusal-codes.ts';
+import type { Strategy } from '../../../src/domain/common/strategy-names.ts';
 import type { FindingKind } from '../../../src/domain/finding/finding-kinds.ts';
 import type { UpdateCheckResult } from '../../../src/domain/observation/snap-updates.ts';
 

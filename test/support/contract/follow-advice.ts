@@ -3,7 +3,7 @@
  * cluster within three rounds, and no advised command fails. The caller supplies a real or a simulated cluster.
  */
 import { expect } from 'vitest';
-import type { RemediationAction } from '../../../src/domain/enums/remediation-actions.ts';
+import type { RemediationAction } from '../../../src/domain/remediation/remediation-actions.ts';
 import type { RemediationStepData, StatusData } from '../../../src/json/data.ts';
 
 export const FAULTS = [

@@ -1,7 +1,7 @@
 /** Computes the steps by hand for an observation, with only the facts that a status probe has. */
 import { requireMemberName } from '../../../src/domain/common/ids.ts';
-import type { RunType } from '../../../src/domain/enums/operation-names.ts';
-import type { ManualStep } from '../../../src/domain/message-params/shell-command.ts';
+import type { RunType } from '../../../src/domain/common/operation-names.ts';
+import type { ManualStep } from '../../../src/domain/remediation/shell-command.ts';
 import type { ClusterObservation } from '../../../src/domain/observation/observation.ts';
 import { findBlockers, getRules } from '../../../src/procedures/index.ts';
 import { buildPlannerContext, type PlannerContext } from '../../../src/procedures/shared/planner-context.ts';

@@ -3,7 +3,7 @@ import { formatShellCommand } from '../../../src/text/shell-commands.ts';
 import { buildAdviceContext, diagnose } from '../../../src/planner/triage.ts';
 import { buildRemediationList } from '../../../src/planner/remediation/remediation-list.ts';
 import { formatInstructions } from '../../../src/chat/views/remediation.ts';
-import { findNextStep, type RemediationStep } from '../../../src/domain/finding/remediation-step.ts';
+import { findNextStep, type RemediationStep } from '../../../src/domain/remediation/remediation-step.ts';
 import type { FindingKind } from '../../../src/domain/finding/finding-kinds.ts';
 import type { Evidence, Finding } from '../../../src/domain/finding/finding.ts';
 import type { ClusterObservation } from '../../../src/domain/observation/observation.ts';

@@ -14,8 +14,8 @@ import {
   findNextStep,
   findPerformingCommand,
   type RemediationStep,
-} from '../../../src/domain/finding/remediation-step.ts';
-import { formatNextCommand } from '../../../src/domain/finding/remediation.ts';
+} from '../../../src/domain/remediation/remediation-step.ts';
+import { formatNextCommand } from '../../../src/domain/remediation/next-command.ts';
 import type { ClusterObservation } from '../../../src/domain/observation/observation.ts';
 import type { Plan } from '../../../src/domain/plan/plan.ts';
 import type { PlanInput } from '../../../src/planner/index.ts';
@@ -31,7 +31,7 @@ import { formatInstructions } from '../../../src/chat/views/remediation.ts';
 import { formatStepTitle } from '../../../src/messages/remediation-steps.ts';
 import { planAndFormat } from './planning.ts';
 import { RELEASES } from '../observation/releases.ts';
-import type { Triage } from '../../../src/domain/diagnosis/types.ts';
+import type { Triage } from '../../../src/domain/remediation/triage.ts';
 import { SNAP_LXD } from '../../../src/domain/observation/packaging.ts';
 
 export interface Scenario {

@@ -2,11 +2,12 @@
  * Helpers that diagnose an observation and plan its recovery in one call, and the cluster scenarios that several suites
  * share.
  */
-import type { RefusalCode } from '../../../src/domain/enums/refusal-codes.ts';
+import type { RefusalCode } from '../../../src/domain/finding/refusal-codes.ts';
 import { requireRunId } from '../../../src/domain/common/ids.ts';
 import { richTextToString } from '../../../src/domain/common/rich-text.ts';
 import type { ClusterObservation } from '../../../src/domain/observation/observation.ts';
-import type { Plan, PlanResult } from '../../../src/domain/plan/plan.ts';
+import type { Plan } from '../../../src/domain/plan/plan.ts';
+import type { PlanResult } from '../../../src/domain/remediation/plan-result.ts';
 import { planRecovery, type PlanInput } from '../../../src/planner/index.ts';
 import type { PlannerResult } from '../../../src/planner/planner-result.ts';
 import { diagnose } from '../../../src/planner/triage.ts';

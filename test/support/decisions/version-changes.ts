@@ -3,7 +3,7 @@
  * all members to one build.
  */
 import type { BinaryFacts, ClusterObservation, SnapFacts } from '../../../src/domain/observation/observation.ts';
-import type { PlanResult } from '../../../src/domain/plan/plan.ts';
+import type { PlanResult } from '../../../src/domain/remediation/plan-result.ts';
 import type { PlanInput } from '../../../src/planner/index.ts';
 import { BUILDS, type BuildName } from '../observation/builds.ts';
 import { buildObservation, threeMemberSpecs } from '../observation/observation.ts';

@@ -3,9 +3,9 @@
  * drafted and approved the way the app does it.
  */
 import { checkApprovals } from '../../../src/app/run/approvers.ts';
-import type { Strategy } from '../../../src/domain/enums/strategy-names.ts';
+import type { Strategy } from '../../../src/domain/common/strategy-names.ts';
 import type { RunId } from '../../../src/domain/common/ids.ts';
-import type { OperationRequest } from '../../../src/domain/message-params/operations.ts';
+import type { OperationRequest } from '../../../src/domain/plan/operations/requests.ts';
 import type { BackupPolicy } from '../../../src/domain/observation/cluster-config.ts';
 import type { RollbackTarget } from '../../../src/domain/plan/effects.ts';
 import type { Plan } from '../../../src/domain/plan/plan.ts';

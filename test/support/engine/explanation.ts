@@ -1,6 +1,6 @@
 /** Helpers that format and build a run's explanation, which is the reason for its current state. */
 import type { Run } from '../../../src/domain/run/run.ts';
-import type { RunEvent } from '../../../src/domain/message-params/event-payloads.ts';
+import type { RunEvent } from '../../../src/domain/timeline/event-payloads.ts';
 import { formatRunExplanation } from '../../../src/messages/runs/run.ts';
 import { SNAP_LXD } from '../../../src/domain/observation/packaging.ts';
 

@@ -2,7 +2,7 @@
  * Decodes the calls that the fake cluster receives, so that a fake member does exactly what the arguments say. It throws
  * on a call that lacks the arguments that the engine must send.
  */
-import type { PatchParams, StepParams } from '../../../src/domain/enums/step-kinds.ts';
+import type { PatchParams, StepParams } from '../../../src/domain/plan/step-kinds.ts';
 import type { ExecPayload, MemberCall } from '../../../src/domain/plan/member-call.ts';
 import { getCodeHash } from '../../../src/lxd/program.ts';
 import { STEP_TYPES } from '../../../src/lxd/steps.ts';

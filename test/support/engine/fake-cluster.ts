@@ -3,7 +3,7 @@
  * file, and behaves as LXD does after a downgrade. The cluster responds to calls of steps and to probes, and tests can
  * inject a fault into any single step.
  */
-import type { StepKind } from '../../../src/domain/enums/step-kinds.ts';
+import type { StepKind } from '../../../src/domain/plan/step-kinds.ts';
 import { buildPatchHeader } from '../../../src/domain/common/ids.ts';
 import type { ClusterObservation, NodeRow } from '../../../src/domain/observation/observation.ts';
 import type { StepCatalog } from '../../../src/engine/deps.ts';

@@ -2,7 +2,7 @@
  * Models LXD on the members of the fake cluster. Steps take effect, and a starting daemon applies its patch file,
  * updates its own row in the nodes table and compares it with the other rows, as LXD does without the upstream fix.
  */
-import type { PatchParams, StepParams } from '../../../src/domain/enums/step-kinds.ts';
+import type { PatchParams, StepParams } from '../../../src/domain/plan/step-kinds.ts';
 import { assertNever } from '../../../src/domain/common/assert-never.ts';
 import { BUILDS } from '../observation/builds.ts';
 import type { DaemonState, MemberSpec } from '../observation/observation-spec.ts';

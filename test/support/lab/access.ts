@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { readVersion } from '../../../src/cli/installation.ts';
 import { buildSetupScript } from '../../../src/cli/member-setup/script.ts';
 import { DEFAULT_USER } from '../../../src/cli/member-setup/settings.ts';
-import { STEP_GROUPS, type StepGroup } from '../../../src/domain/enums/step-groups.ts';
+import { STEP_GROUPS, type StepGroup } from '../../../src/domain/plan/step-groups.ts';
 import type { AccessMode } from '../../../src/domain/observation/cluster-config.ts';
 import { renderClustersYaml } from '../../tools/lab/clusters-yaml.ts';
 import type { Lab } from '../../tools/lab/lab.ts';

@@ -1,7 +1,7 @@
 /** Runs a step or its postcondition check against a `FakeMemberRoot` directory and parses the result. */
 import { renameSync } from 'node:fs';
 import { afterEach, describe } from 'vitest';
-import type { PatchParams, StepParams } from '../../../src/domain/enums/step-kinds.ts';
+import type { PatchParams, StepParams } from '../../../src/domain/plan/step-kinds.ts';
 import { requireRunId } from '../../../src/domain/common/ids.ts';
 import { getPackaging, type Packaging, SNAP_LXD } from '../../../src/domain/observation/packaging.ts';
 import { buildCheckCall, buildStepCall } from '../../../src/lxd/compile.ts';

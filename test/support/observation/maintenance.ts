@@ -3,7 +3,7 @@ import { withTestedLinks } from './links.ts';
 import { requireMemberName } from '../../../src/domain/common/ids.ts';
 import { ok } from '../../../src/domain/common/result.ts';
 import { assessStop, type StopGateInput } from '../../../src/domain/maintenance/stop-gate.ts';
-import type { StopAssessment } from '../../../src/domain/message-params/stop-gate.ts';
+import type { StopAssessment } from '../../../src/domain/maintenance/stop-results.ts';
 import type {
   InstanceDevice,
   MaintenanceFacts,

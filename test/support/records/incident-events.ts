@@ -1,6 +1,7 @@
 /** The timeline events of the fictional sample incident. */
 import type { RunId } from '../../../src/domain/common/ids.ts';
-import type { MemberState, NewTimelineEntry } from '../../../src/domain/timeline/timeline.ts';
+import type { NewTimelineEntry } from '../../../src/domain/timeline/timeline.ts';
+import type { MemberState } from '../../../src/domain/cluster/member-state.ts';
 import { formatMemberStateChange } from '../../../src/messages/probe-changes.ts';
 import { ALICE, atMinute, BOB, FIRST_RUN, INCIDENT, MEMBERS, SECOND_RUN, STEPS } from './incident-records.ts';
 

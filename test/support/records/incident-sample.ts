@@ -5,7 +5,7 @@
 import { createImageRenderer } from '../../../src/adapters/image/resvg.ts';
 import { computeEntryHash, GENESIS_HASH } from '../../../src/domain/timeline/timeline-chain.ts';
 import type { TimelineEntry } from '../../../src/domain/timeline/timeline.ts';
-import { NO_IMPACT, toInstanceGroup } from '../../../src/domain/message-params/impact.ts';
+import { NO_IMPACT, toInstanceGroup } from '../../../src/domain/cluster/impact.ts';
 import { formatImpact } from '../../../src/messages/impact.ts';
 import { renderHtmlReport } from '../../../src/report/html.ts';
 import { createReportSubject, type ReportSubject } from '../../../src/domain/incident/report-subject.ts';

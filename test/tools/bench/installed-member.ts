@@ -7,7 +7,7 @@ import { once } from 'node:events';
 import { readVersion } from '../../../src/cli/installation.ts';
 import { buildSetupScript } from '../../../src/cli/member-setup/script.ts';
 import { DEFAULT_USER } from '../../../src/cli/member-setup/settings.ts';
-import { STEP_GROUPS } from '../../../src/domain/enums/step-groups.ts';
+import { STEP_GROUPS } from '../../../src/domain/plan/step-groups.ts';
 import type { AccessMode } from '../../../src/domain/observation/cluster-config.ts';
 import type { TestKey } from '../../support/ssh/keys.ts';
 import { makeTemporaryDirectory } from '../../support/system/temporary-directory.ts';

@@ -4,7 +4,7 @@
  * `logText`), the captured probe response of one member, or a list of typed commands.
  */
 import { gunzipSync } from 'node:zlib';
-import { findNextStep } from '../../../src/domain/finding/remediation-step.ts';
+import { findNextStep } from '../../../src/domain/remediation/remediation-step.ts';
 import { formatInstructions, remediationData } from '../../../src/chat/views/remediation.ts';
 import { COMMANDS } from '../../../commands/index.ts';
 import { parseLine } from '../../../src/app/parser/parse.ts';

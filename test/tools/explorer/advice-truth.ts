@@ -2,7 +2,7 @@
  * Checks that Lockstep accepts the commands that it suggests, and that its cards agree with `status`. Each command is
  * requested as a dry run on the probe that the advice came from. The checks read codes and JSON, and no sentences.
  */
-import { isOperation } from '../../../src/domain/enums/operation-names.ts';
+import { isOperation } from '../../../src/domain/common/operation-names.ts';
 import type { PlanData, RefusalData, RemediationStepData, StatusData } from '../../../src/json/data.ts';
 import type { RenderedMessage } from '../../../src/ports/chat.ts';
 import { peekLog } from '../../simulator/model-readers.ts';

@@ -18,8 +18,8 @@ import { findDisplayName } from './people.ts';
 import type { CardSample } from './card-sample.ts';
 import { buildCardSamples } from './card-samples.ts';
 import { withRegisteredCommands } from '../../../src/adapters/discord/slash-commands.ts';
-import { OPERATIONS } from '../../../src/domain/enums/operation-names.ts';
-import { STRATEGIES } from '../../../src/domain/enums/strategy-names.ts';
+import { OPERATIONS } from '../../../src/domain/common/operation-names.ts';
+import { STRATEGIES } from '../../../src/domain/common/strategy-names.ts';
 import { COMMANDS } from '../../../commands/index.ts';
 
 const VIEWS = new URL('../../../src/chat/views/', import.meta.url);

@@ -5,7 +5,7 @@
 import { runData, runMessage } from '../../../src/chat/views/run.ts';
 import { buildRunActions } from '../../../src/app/run/run-actions.ts';
 import { err, ok } from '../../../src/domain/common/result.ts';
-import type { RunType } from '../../../src/domain/enums/operation-names.ts';
+import type { RunType } from '../../../src/domain/common/operation-names.ts';
 import type { Run } from '../../../src/domain/run/run.ts';
 import { listUnrevertedChanges } from '../../../src/domain/run/unreverted-changes.ts';
 import { formatStageTitle } from '../../../src/messages/plans/stages.ts';

@@ -1,7 +1,7 @@
 /** Card samples for an evacuation and a rolling reboot: the plans, and the run card with its progress per member. */
 import { runMessage } from '../../../src/chat/views/run.ts';
 import { ok } from '../../../src/domain/common/result.ts';
-import type { RunEvent } from '../../../src/domain/message-params/event-payloads.ts';
+import type { RunEvent } from '../../../src/domain/timeline/event-payloads.ts';
 import type { Run } from '../../../src/domain/run/run.ts';
 import { listUnrevertedChanges } from '../../../src/domain/run/unreverted-changes.ts';
 import { buildInstance, buildMaintenance, buildWorkload, THREE_VOTERS } from '../../support/observation/maintenance.ts';

@@ -2,7 +2,7 @@
  * Chooses the button that a careful operator would click on a paused run. The operator checks the member before marking
  * a step as done.
  */
-import type { StepKind } from '../../../src/domain/enums/step-kinds.ts';
+import type { StepKind } from '../../../src/domain/plan/step-kinds.ts';
 import { listOpenSteps, type Run, type StepRecord } from '../../../src/domain/run/run.ts';
 import { abortLabel, doneLabel, retryLabel, type StepButton } from '../../../src/messages/answers/buttons.ts';
 import type { ObservedMember, ObservedCluster } from './backend.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { buildRunActions } from '../../../src/app/run/run-actions.ts';
 import { requireRunId } from '../../../src/domain/common/ids.ts';
-import type { RunEvent } from '../../../src/domain/message-params/event-payloads.ts';
+import type { RunEvent } from '../../../src/domain/timeline/event-payloads.ts';
 import type { Run, StepRecord } from '../../../src/domain/run/run.ts';
 import { aRun } from '../../support/contract/store-fixtures.ts';
 import { chooseButton, isManualOverride } from './buttons.ts';

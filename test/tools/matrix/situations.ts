@@ -2,7 +2,7 @@
  * The recoveries and upgrades during which Lockstep is killed. There is one situation for each way in which a strategy
  * changes members.
  */
-import type { Strategy } from '../../../src/domain/enums/strategy-names.ts';
+import type { Strategy } from '../../../src/domain/common/strategy-names.ts';
 
 export interface MatrixSituation {
   readonly name: string;

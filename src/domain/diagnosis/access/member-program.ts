@@ -1,6 +1,6 @@
 /** Rules for what the probe reports about itself: the user it ran as, and the version of `lockstep-member`. */
 import type { Evidence, Finding } from '../../finding/finding.ts';
-import type { EvidenceParams } from '../../message-params/evidence.ts';
+import type { EvidenceParams } from '../../finding/evidence.ts';
 import type { ProgramFacts } from '../../observation/observation.ts';
 import type { DiagnosisContext, ReachableMember } from '../diagnosis-context.ts';
 import { isReady } from '../../cluster/liveness.ts';

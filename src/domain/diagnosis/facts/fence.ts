@@ -1,5 +1,5 @@
 /** Selects how to fence a host, so that neither LXD nor an instance runs there or can start again. */
-import type { MemberFence, Fence } from '../../message-params/fence.ts';
+import type { MemberFence, Fence } from '../../cluster/fence.ts';
 import type { MemberObservation } from '../../observation/observation.ts';
 import type { MemberContext } from '../diagnosis-context.ts';
 

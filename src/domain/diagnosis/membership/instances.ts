@@ -11,7 +11,7 @@ import { listLiving } from '../../cluster/history.ts';
 import { isStandalone, type DiagnosisContext, type ReachableMember } from '../diagnosis-context.ts';
 import { createFinding, risksSecondCopy, type Finding, type FindingSubject } from '../../finding/finding.ts';
 import { memberNames, type MemberName } from '../../common/ids.ts';
-import type { FindingData } from '../../message-params/finding-params.ts';
+import type { FindingData } from '../../finding/finding-params.ts';
 import { isDown, isOnline } from '../../cluster/liveness.ts';
 import { findSilenceMs } from '../../cluster/freshness.ts';
 import { toSingleLine } from '../../common/truncate.ts';

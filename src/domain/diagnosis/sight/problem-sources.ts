@@ -3,7 +3,7 @@
  *
  * Invariant: a problem has ended only if the source that would show it was read, or its subject is gone.
  */
-import { type CheckId, CHECK_IDS } from '../../enums/check-ids.ts';
+import { type CheckId, CHECK_IDS } from '../../finding/check-ids.ts';
 import { getResourceKey } from '../host/resources.ts';
 import { findDegradedEnd, findPoolEnd, findSilenceEnd, findSpaceEnd, findZfsModuleEnd } from './storage-sources.ts';
 import { hasLiveRead } from '../../cluster/freshness.ts';

@@ -1,5 +1,5 @@
 /** Rules for what a probe has not read. A source that has never answered is a note, and one that was lost a warning. */
-import { toInstanceGroup } from '../../message-params/impact.ts';
+import { toInstanceGroup } from '../../cluster/impact.ts';
 import { isOnline, hasDatabase } from '../../cluster/liveness.ts';
 import { groupCopies, toInstanceLabel, toProcessName } from '../../cluster/instances.ts';
 import { OPTIONAL_SOURCES, type OptionalSource } from '../../observation/known-problems.ts';

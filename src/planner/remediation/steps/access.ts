@@ -1,9 +1,9 @@
 /** The steps for members that Lockstep cannot reach, log in to or read completely. */
 import { type MemberName, memberNames } from '../../../domain/common/ids.ts';
-import { buildNextCommand } from '../../../domain/finding/remediation.ts';
-import type { EssentialPart, FindingData } from '../../../domain/message-params/finding-params.ts';
-import { buildRequest } from '../../../domain/message-params/operations.ts';
-import type { MemberCommand } from '../../../domain/message-params/shell-command.ts';
+import { buildNextCommand } from '../../../domain/remediation/next-command.ts';
+import type { EssentialPart, FindingData } from '../../../domain/finding/finding-params.ts';
+import { buildRequest } from '../../../domain/plan/operations/requests.ts';
+import type { MemberCommand } from '../../../domain/remediation/shell-command.ts';
 import type { PlannerContext } from '../../../procedures/shared/planner-context.ts';
 import { suggestsRecovery } from '../explaining-findings.ts';
 import {

@@ -1,9 +1,9 @@
 /** The step that finishes an upgrade with apt: Lockstep's `upgrade` if it is possible, and the same work by hand. */
 import { memberNames } from '../../../domain/common/ids.ts';
 import { isReplacedByOtherRelease } from '../../../domain/diagnosis/facts/installed-binary.ts';
-import { buildNextCommand } from '../../../domain/finding/remediation.ts';
-import { buildRequest } from '../../../domain/message-params/operations.ts';
-import type { ShellCommand } from '../../../domain/message-params/shell-command.ts';
+import { buildNextCommand } from '../../../domain/remediation/next-command.ts';
+import { buildRequest } from '../../../domain/plan/operations/requests.ts';
+import type { ShellCommand } from '../../../domain/remediation/shell-command.ts';
 import { getPlatform, getUpstreamVersion } from '../../../domain/observation/package-version.ts';
 import { listInstalledPackages } from '../../../domain/observation/packaging.ts';
 import { runOn } from '../../../procedures/shared/manual-commands.ts';

@@ -2,9 +2,9 @@
 import { inflect, formatReported, listTruncated } from '../../../text/grammar.ts';
 import { assertNever } from '../../../domain/common/assert-never.ts';
 import { type MemberName, memberNames } from '../../../domain/common/ids.ts';
-import type { FailureLine, FindingData } from '../../../domain/message-params/finding-params.ts';
-import { buildRequest } from '../../../domain/message-params/operations.ts';
-import type { Inspection } from '../../../domain/message-params/shell-command.ts';
+import type { FailureLine, FindingData } from '../../../domain/finding/finding-params.ts';
+import { buildRequest } from '../../../domain/plan/operations/requests.ts';
+import type { Inspection } from '../../../domain/remediation/shell-command.ts';
 import { runOn } from '../../../procedures/shared/manual-commands.ts';
 import { inPhase, type PlannerContext } from '../../../procedures/shared/planner-context.ts';
 import { findGeneralBlockers } from '../../../procedures/upgrade/guards.ts';

@@ -1,13 +1,9 @@
 /** The steps for a host's disk, clock, address and networks, and for what was left behind on it. */
 import { formatLockPath } from '../../../text/shell-commands.ts';
 import type { MemberName } from '../../../domain/common/ids.ts';
-import { buildNextCommand } from '../../../domain/finding/remediation.ts';
-import type {
-  FindingData,
-  ResourceFailure,
-  UnavailableResource,
-} from '../../../domain/message-params/finding-params.ts';
-import type { Inspection } from '../../../domain/message-params/shell-command.ts';
+import { buildNextCommand } from '../../../domain/remediation/next-command.ts';
+import type { FindingData, ResourceFailure, UnavailableResource } from '../../../domain/finding/finding-params.ts';
+import type { Inspection } from '../../../domain/remediation/shell-command.ts';
 import { listForeignLocks } from '../../../procedures/shared/guard-members.ts';
 import type { PlannerContext } from '../../../procedures/shared/planner-context.ts';
 import { inflect, listTruncated, formatReported } from '../../../text/grammar.ts';

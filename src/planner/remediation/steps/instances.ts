@@ -1,9 +1,9 @@
 /** The steps for evacuated members, and for instances that run twice, in the wrong place, or not at all. */
 import { formatInstances, formatProcessName } from '../../../text/stop-gate.ts';
 import { type MemberName, memberNames } from '../../../domain/common/ids.ts';
-import { buildNextCommand } from '../../../domain/finding/remediation.ts';
-import type { FindingData, MisplacedCopy } from '../../../domain/message-params/finding-params.ts';
-import type { ManualStep } from '../../../domain/message-params/shell-command.ts';
+import { buildNextCommand } from '../../../domain/remediation/next-command.ts';
+import type { FindingData, MisplacedCopy } from '../../../domain/finding/finding-params.ts';
+import type { ManualStep } from '../../../domain/remediation/shell-command.ts';
 import { runOn } from '../../../procedures/shared/manual-commands.ts';
 import { inflect, listAll, listTruncated } from '../../../text/grammar.ts';
 import {

@@ -1,11 +1,11 @@
 /** The steps for members that are missing, left over, removed or declared dead. */
-import { buildNextCommand } from '../../../domain/finding/remediation.ts';
+import { buildNextCommand } from '../../../domain/remediation/next-command.ts';
 import { assertNever } from '../../../domain/common/assert-never.ts';
 import { MEMBER_NAME_PATTERN, type MemberName, memberNames, requireMemberName } from '../../../domain/common/ids.ts';
-import type { FindingData } from '../../../domain/message-params/finding-params.ts';
-import { buildRequest } from '../../../domain/message-params/operations.ts';
-import type { MemberFence } from '../../../domain/message-params/fence.ts';
-import type { ManualStep } from '../../../domain/message-params/shell-command.ts';
+import type { FindingData } from '../../../domain/finding/finding-params.ts';
+import { buildRequest } from '../../../domain/plan/operations/requests.ts';
+import type { MemberFence } from '../../../domain/cluster/fence.ts';
+import type { ManualStep } from '../../../domain/remediation/shell-command.ts';
 import { listOrphans, nameOrphan } from '../../../procedures/remove/subject.ts';
 import { runOn } from '../../../procedures/shared/manual-commands.ts';
 import { inPhase, type PlannerContext } from '../../../procedures/shared/planner-context.ts';

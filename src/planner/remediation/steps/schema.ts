@@ -7,7 +7,7 @@ import { isDeclaredDead } from '../../../domain/cluster/history.ts';
 import { type MemberName, memberNames } from '../../../domain/common/ids.ts';
 import { findCompatibleRelease } from '../../../domain/diagnosis/versions/version-target.ts';
 import type { FindingKind } from '../../../domain/finding/finding-kinds.ts';
-import type { ManualStep } from '../../../domain/message-params/shell-command.ts';
+import type { ManualStep } from '../../../domain/remediation/shell-command.ts';
 import { runOn } from '../../../procedures/shared/manual-commands.ts';
 import { inPhase, type PlannerContext } from '../../../procedures/shared/planner-context.ts';
 import { hasFinding } from '../../../procedures/shared/start.ts';

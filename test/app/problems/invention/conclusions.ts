@@ -2,10 +2,10 @@
 import { getDiagnosisContext } from '../../../../src/domain/diagnosis/diagnosis-context.ts';
 import { runDiagnosisRules } from '../../../../src/domain/diagnosis/index.ts';
 import type { Diagnosis } from '../../../../src/domain/diagnosis/types.ts';
-import { declaresDead, RUN_TYPES } from '../../../../src/domain/enums/operation-names.ts';
+import { declaresDead, RUN_TYPES } from '../../../../src/domain/common/operation-names.ts';
 import { assessStop } from '../../../../src/domain/maintenance/stop-gate.ts';
-import { buildRequest, type ProcedureRequest } from '../../../../src/domain/message-params/operations.ts';
-import type { StopAssessment } from '../../../../src/domain/message-params/stop-gate.ts';
+import { buildRequest, type ProcedureRequest } from '../../../../src/domain/plan/operations/requests.ts';
+import type { StopAssessment } from '../../../../src/domain/maintenance/stop-results.ts';
 import type { Plan } from '../../../../src/domain/plan/plan.ts';
 import {
   buildStartRecord,

@@ -1,6 +1,6 @@
 /** Commands that leave the daemon alone: inspections, copies, Lockstep's own files, and its installation. */
 import { expect } from 'vitest';
-import type { Inspection } from '../../../../src/domain/message-params/shell-command.ts';
+import type { Inspection } from '../../../../src/domain/remediation/shell-command.ts';
 import { createWorkstation } from '../../../support/lab/workstation.ts';
 import { offerPackages } from './apt.ts';
 import type { CommandCase, Session } from './session.ts';

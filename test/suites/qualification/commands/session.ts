@@ -1,7 +1,7 @@
 /** An administrator who pastes printed commands on real members, and the checks that the cases share. */
 import { execFile } from 'node:child_process';
 import { expect } from 'vitest';
-import type { ShellCommand } from '../../../../src/domain/message-params/shell-command.ts';
+import type { ShellCommand } from '../../../../src/domain/remediation/shell-command.ts';
 import type { Packaging } from '../../../../src/domain/observation/packaging.ts';
 import { formatShellCommand } from '../../../../src/text/shell-commands.ts';
 import type { Lab } from '../../../tools/lab/lab.ts';

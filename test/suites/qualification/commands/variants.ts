@@ -1,5 +1,5 @@
 /** Lists every line that Lockstep can print, from the tables in `src/text/shell-commands.ts`. */
-import type { ShellCommand } from '../../../../src/domain/message-params/shell-command.ts';
+import type { ShellCommand } from '../../../../src/domain/remediation/shell-command.ts';
 import { COMMAND_LINES, INSPECTION_LINES } from '../../../../src/text/shell-commands.ts';
 
 export const PACKAGINGS = ['snap', 'incus', 'lxd'] as const;

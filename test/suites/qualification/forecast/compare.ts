@@ -1,6 +1,6 @@
 /** Compares what Lockstep said with what was found on the members. Each function returns one line per wrong case. */
 import { isDeepStrictEqual } from 'node:util';
-import type { RemoveTypes } from '../../../../src/domain/message-params/removal.ts';
+import type { RemoveTypes } from '../../../../src/domain/plan/operations/removal.ts';
 import { has } from './cases.ts';
 import type { RecordedCase, RecordedEvacuation, RecordedRemoval } from './recording.ts';
 

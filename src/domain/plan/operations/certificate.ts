@@ -1,6 +1,6 @@
 /** Message params of the operation `renew-certificate`. */
-import type { MemberName } from '../common/ids.ts';
-import type { PairOrigin } from '../enums/certificate-steps.ts';
+import type { MemberName } from '../../common/ids.ts';
+import type { PairOrigin } from './certificate-steps.ts';
 
 type Members = readonly MemberName[];
 

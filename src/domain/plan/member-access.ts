@@ -1,6 +1,6 @@
 /** Message params for the reasons why a cluster's access mode, or a member's policy, program or disk, does not allow a change. */
 import type { ClusterName, MemberName } from '../common/ids.ts';
-import type { StepGroup } from '../enums/step-groups.ts';
+import type { StepGroup } from './step-groups.ts';
 
 interface OnMembers {
   readonly cluster: ClusterName;

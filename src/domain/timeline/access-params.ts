@@ -1,5 +1,5 @@
 /** Message params for denied actions and invalidated approvals. The messages are in `src/messages`. */
-import type { RunType } from '../enums/operation-names.ts';
+import type { RunType } from '../common/operation-names.ts';
 import type { ClusterName } from '../common/ids.ts';
 import type { ChangeWindow } from '../observation/cluster-config.ts';
 

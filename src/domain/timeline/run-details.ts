@@ -2,12 +2,12 @@
  * Message params that are embedded in run events: unmet checks of the final verification, step results, and the reasons
  * why a plan no longer matches the cluster.
  */
-import type { StepParams } from '../enums/step-kinds.ts';
-import type { RunType } from '../enums/operation-names.ts';
+import type { StepParams } from '../plan/step-kinds.ts';
+import type { RunType } from '../common/operation-names.ts';
 import type { ClusterName, MemberName } from '../common/ids.ts';
 import type { DaemonPhase, Reachability } from '../observation/observation.ts';
-import type { ChangedFact } from './plan.ts';
-import type { RefusalParams } from './refusal-params.ts';
+import type { ChangedFact } from '../plan/plan-params.ts';
+import type { RefusalParams } from '../plan/refusal-params.ts';
 
 /** The API extension count and schema version in a member's row of the nodes table. */
 interface RecordedVersion {

@@ -1,6 +1,6 @@
 /** Builds and formats a suggested Lockstep command. The renderer decides how it is displayed on each platform. */
 import type { ClusterName } from '../common/ids.ts';
-import type { CommandName, NextCommand } from '../message-params/actions.ts';
+import type { CommandName, NextCommand } from '../plan/actions.ts';
 
 export function buildNextCommand(
   name: CommandName,

@@ -1,11 +1,11 @@
 /** Message params for the reasons why a plan is refused. `src/messages` builds the text. */
 import type { MemberName, ClusterName } from '../common/ids.ts';
-import type { FindingTitleData } from './finding-params.ts';
+import type { FindingTitleData } from '../finding/finding-params.ts';
 import type { NodeRow, LockFacts } from '../observation/observation.ts';
 import type { VersionMove } from './actions.ts';
 import type { AccessRefusals } from './member-access.ts';
-import type { StopBlocker } from './stop-gate.ts';
-import type { OperationRefusals } from './operations.ts';
+import type { StopBlocker } from '../maintenance/stop-results.ts';
+import type { OperationRefusals } from './operations/requests.ts';
 import type { PackagingTrait } from '../observation/packaging.ts';
 
 interface FindingRefusals {

@@ -1,7 +1,7 @@
 /** Message params of the operations `evacuate`, `restore` and `reboot`. */
-import type { ClusterName, MemberName } from '../common/ids.ts';
-import type { InstanceRef } from '../observation/maintenance-facts.ts';
-import type { InstanceFate, StopBlocker, StopNote } from './stop-gate.ts';
+import type { ClusterName, MemberName } from '../../common/ids.ts';
+import type { InstanceRef } from '../../observation/maintenance-facts.ts';
+import type { InstanceFate, StopBlocker, StopNote } from '../../maintenance/stop-results.ts';
 
 type Members = readonly MemberName[];
 type NoOptions = object;

@@ -1,5 +1,5 @@
 /** Message params of the operations `hold` and `unhold`. */
-import type { MemberName } from '../common/ids.ts';
+import type { MemberName } from '../../common/ids.ts';
 
 type Members = readonly MemberName[];
 

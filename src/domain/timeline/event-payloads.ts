@@ -3,13 +3,13 @@
  * entries. A list of payloads is rendered in order by `src/messages`. Payloads are stored with runs and hashed with
  * timeline entries, so a code must keep its meaning and fields may only be added.
  */
-import type { UnfinishedQuorumRecovery } from './recover-quorum.ts';
-import type { RefusalCode } from '../enums/refusal-codes.ts';
-import type { RunType } from '../enums/operation-names.ts';
+import type { UnfinishedQuorumRecovery } from '../plan/operations/recover-quorum.ts';
+import type { RefusalCode } from '../finding/refusal-codes.ts';
+import type { RunType } from '../common/operation-names.ts';
 import type { ClusterName, MemberName, RunId, IncidentId } from '../common/ids.ts';
 import type { AccessMode, ChangeWindow } from '../observation/cluster-config.ts';
-import type { ApprovalCountParams } from './access.ts';
-import type { NextCommand } from './actions.ts';
+import type { ApprovalCountParams } from './access-params.ts';
+import type { NextCommand } from '../plan/actions.ts';
 import type {
   InstanceDifference,
   LeftChange,
@@ -21,8 +21,8 @@ import type {
   StepMismatchParams,
   StepNote,
 } from './run-details.ts';
-import type { InstanceImpact } from './impact.ts';
-import type { OperationRequest } from './operations.ts';
+import type { InstanceImpact } from '../cluster/impact.ts';
+import type { OperationRequest } from '../plan/operations/requests.ts';
 
 /** An event that has no fields besides its code. */
 type NoFields = unknown;

@@ -4,10 +4,10 @@
  * findings are in `version-findings.ts`.
  */
 import type { MemberName, ClusterName } from '../common/ids.ts';
-import type { CheckId } from '../enums/check-ids.ts';
+import type { CheckId } from './check-ids.ts';
 import type { LockFacts, PackagingId, Reachability } from '../observation/observation.ts';
 import type { SchemaFindingParams, UpdateFindingParams, NoParams, VersionFindingParams } from './version-findings.ts';
-import type { MemberFence } from './fence.ts';
+import type { MemberFence } from '../cluster/fence.ts';
 import type { FailedPool, PoolUsers, SilentPool, StorageFindingParams } from './storage-findings.ts';
 
 type FindingParamsByKind = VersionFindingParams &

@@ -1,5 +1,5 @@
 /** The steps of `renew-certificate`. A fingerprint is the hex SHA-256 of a certificate, as LXD prints it. */
-import type { RunId } from '../common/ids.ts';
+import type { RunId } from '../../common/ids.ts';
 
 /**
  * Where the run's certificate and key come from: the source member generates them, an administrator has supplied them

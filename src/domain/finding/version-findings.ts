@@ -3,7 +3,7 @@
  * updates.
  */
 import type { MemberName } from '../common/ids.ts';
-import type { InstanceGroup } from './impact.ts';
+import type { InstanceGroup } from '../cluster/impact.ts';
 
 /** The LXD build installed on a member, as far as it is known. */
 export interface InstalledBuild {

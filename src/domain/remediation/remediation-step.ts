@@ -1,13 +1,13 @@
 /** One step of a cluster's remediation list. `src/planner/remediation` builds and orders the list. */
 import type { MemberName } from '../common/ids.ts';
-import type { Need, RemediationAction } from '../enums/remediation-actions.ts';
-import type { ActiveRun, NextCommand } from '../message-params/actions.ts';
-import type { AccessProblem } from '../message-params/member-access.ts';
-import type { ProcedureRequest } from '../message-params/operations.ts';
-import type { RefusalParams } from '../message-params/refusal-params.ts';
-import type { ManualStep } from '../message-params/shell-command.ts';
-import { getFindingTraits, type FindingKind } from './finding-kinds.ts';
-import type { Finding } from './finding.ts';
+import type { Need, RemediationAction } from './remediation-actions.ts';
+import type { ActiveRun, NextCommand } from '../plan/actions.ts';
+import type { AccessProblem } from '../plan/member-access.ts';
+import type { ProcedureRequest } from '../plan/operations/requests.ts';
+import type { RefusalParams } from '../plan/refusal-params.ts';
+import type { ManualStep } from './shell-command.ts';
+import { getFindingTraits, type FindingKind } from '../finding/finding-kinds.ts';
+import type { Finding } from '../finding/finding.ts';
 
 /** The one Lockstep command of a step. `request` is the run that it would plan. */
 export type StepCommand =

@@ -1,6 +1,6 @@
 /** Message params for what a user should do next: the open run, a change of version, and a suggested Lockstep command. */
 import type { MemberName, RunId, ClusterName } from '../common/ids.ts';
-import type { Operation, RunType } from '../enums/operation-names.ts';
+import type { Operation, RunType } from '../common/operation-names.ts';
 
 /** The run that keeps any other from being planned on a cluster. */
 export interface ActiveRun {

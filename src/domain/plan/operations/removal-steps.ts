@@ -1,5 +1,5 @@
 /** The steps of the operation `remove`, with their parameters. `rowId` is the dead member's row in the nodes table. */
-import type { RunId } from '../common/ids.ts';
+import type { RunId } from '../../common/ids.ts';
 
 /** The most instances that one `rescue-instances` step accepts. */
 export const MAX_RESCUED_INSTANCES = 2000;

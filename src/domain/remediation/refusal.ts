@@ -1,8 +1,8 @@
 /** Reasons for refusing a request. The codes are part of the public JSON output. */
-import type { RefusalCode } from '../enums/refusal-codes.ts';
+import type { RefusalCode } from '../finding/refusal-codes.ts';
 import type { ClusterName } from '../common/ids.ts';
 import type { RichText } from '../common/rich-text.ts';
-import type { RemediationStep } from '../finding/remediation-step.ts';
+import type { RemediationStep } from './remediation-step.ts';
 import type { HasPackaging } from '../observation/packaging.ts';
 
 export interface RefusalReason {

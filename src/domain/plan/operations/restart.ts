@@ -1,7 +1,7 @@
 /** Message params of the operation `restart`. */
-import type { MemberName } from '../common/ids.ts';
-import type { RunningOperation } from '../observation/maintenance-facts.ts';
-import type { StopNote } from './stop-gate.ts';
+import type { MemberName } from '../../common/ids.ts';
+import type { RunningOperation } from '../../observation/maintenance-facts.ts';
+import type { StopNote } from '../../maintenance/stop-results.ts';
 
 type Members = readonly MemberName[];
 

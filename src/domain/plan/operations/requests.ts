@@ -2,8 +2,8 @@
  * What a user requests of an operation, and what its plan stores for the card and the verification. Both are covered by
  * the plan's digest and stay in the database, so fields may only be added.
  */
-import type { MemberName } from '../common/ids.ts';
-import type { Operation, RunType } from '../enums/operation-names.ts';
+import type { MemberName } from '../../common/ids.ts';
+import type { Operation, RunType } from '../../common/operation-names.ts';
 import type { CertificateTypes, CertificateRefusals } from './certificate.ts';
 import type { EvacuateTypes, RebootTypes, RestoreTypes, EvacuationRefusals } from './evacuation.ts';
 import type { HoldTypes, HoldRefusals } from './hold.ts';
@@ -11,7 +11,7 @@ import type { RemoveTypes, RemovalRefusals } from './removal.ts';
 import type { RecoverQuorumTypes, RecoverQuorumRefusals } from './recover-quorum.ts';
 import type { RestartTypes, RestartRefusals } from './restart.ts';
 import type { ResyncTypes, ResyncRefusals } from './resync.ts';
-import { type Strategy, isRecovery } from '../enums/strategy-names.ts';
+import { type Strategy, isRecovery } from '../../common/strategy-names.ts';
 
 /**
  * For each operation, `options` are the options of its command, and `details` is what the planner worked out. A

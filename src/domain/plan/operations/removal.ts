@@ -1,8 +1,8 @@
 /** The options, plan details, steps and refusals of the operation `remove`. */
-import type { ClusterName, MemberName } from '../common/ids.ts';
-import type { InstanceRef } from '../observation/maintenance-facts.ts';
-import type { RecordKind } from '../observation/removal-facts.ts';
-import type { Fence } from './fence.ts';
+import type { ClusterName, MemberName } from '../../common/ids.ts';
+import type { InstanceRef } from '../../observation/maintenance-facts.ts';
+import type { RecordKind } from '../../observation/removal-facts.ts';
+import type { Fence } from '../../cluster/fence.ts';
 
 export interface RescuedInstance extends InstanceRef {
   readonly to: MemberName;

@@ -1,5 +1,5 @@
 /** Message params of the operation `resync`. */
-import type { MemberName } from '../common/ids.ts';
+import type { MemberName } from '../../common/ids.ts';
 
 export interface ResyncTypes {
   readonly options: object;

@@ -1,7 +1,7 @@
 /** Every kind of step, with its parameters. Both are stored in plans and covered by the approval digest. */
 import type { MemberName, RunId } from '../common/ids.ts';
-import type { CertificateStepParams } from './certificate-steps.ts';
-import type { RemovalStepParams } from './removal-steps.ts';
+import type { CertificateStepParams } from './operations/certificate-steps.ts';
+import type { RemovalStepParams } from './operations/removal-steps.ts';
 
 /**
  * Parameters of the guarded SQL statement, which updates rows in the nodes table only if they still hold the values

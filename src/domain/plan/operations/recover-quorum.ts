@@ -1,7 +1,7 @@
 /** Message params of the operation `recover-quorum`. */
-import type { ClusterName, MemberName, RunId } from '../common/ids.ts';
-import type { RaftDamage, RaftPosition } from '../observation/raft-log.ts';
-import type { Fence } from './fence.ts';
+import type { ClusterName, MemberName, RunId } from '../../common/ids.ts';
+import type { RaftDamage, RaftPosition } from '../../observation/raft-log.ts';
+import type { Fence } from '../../cluster/fence.ts';
 
 type Members = readonly MemberName[];
 
