@@ -4,7 +4,7 @@ import { formatImpact } from './impact.ts';
 import { formatDuration } from '../text/time.ts';
 import type { MemberState } from '../domain/cluster/member-state.ts';
 import { listTruncated, formatReported } from '../text/grammar.ts';
-import { getProblemTraits } from '../domain/finding/problem-traits.ts';
+import { getProblemTraits } from '../domain/finding/finding-kinds.ts';
 import type { ProblemId } from '../domain/observation/known-problems.ts';
 import type { EndedProblem } from '../domain/problems/advance.ts';
 

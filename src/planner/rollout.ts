@@ -7,7 +7,7 @@
 import { assessHealth, listStaleEntries } from '../domain/diagnosis/health.ts';
 import type { Triage } from '../domain/remediation/triage.ts';
 import type { Finding } from '../domain/finding/finding.ts';
-import { getProblemTraits } from '../domain/finding/problem-traits.ts';
+import { getProblemTraits } from '../domain/finding/finding-kinds.ts';
 import type { Incident } from '../domain/incident/incident.ts';
 import type { RolloutObstacle } from '../domain/timeline/event-payloads.ts';
 import { type KnownProblem, toProblemKey } from '../domain/observation/known-problems.ts';

@@ -1,7 +1,7 @@
 /** Combines diagnosis and planning: produces the findings that users see, and the steps that resolve them in order. */
 import { isHealthy } from '../domain/diagnosis/health.ts';
 import { runDiagnosisRules } from '../domain/diagnosis/index.ts';
-import type { Finding } from '../domain/finding/finding.ts';
+import { type Finding, isHealthyKind } from '../domain/finding/finding.ts';
 import type { ClusterObservation } from '../domain/observation/observation.ts';
 import type { ReleaseTable } from '../domain/observation/release.ts';
 import { buildPlannerContext, type PlannerContext } from '../procedures/shared/planner-context.ts';
@@ -62,5 +62,5 @@ export function buildAdviceContext(
 
 /** Makes the title of an advisory also state that the cluster is healthy. */
 function markOtherwiseHealthy(finding: Finding): Finding {
-  return finding.kind === 'in-step' ? finding : { ...finding, besides: 'in-step' };
+  return isHealthyKind(finding.kind) ? finding : { ...finding, besides: 'in-step' };
 }

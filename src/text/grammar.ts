@@ -1,6 +1,6 @@
 /** Formatting helpers that messages share: lists, plurals, quotations and truncation. */
 import type { VersionMove } from '../domain/plan/actions.ts';
-import type { InstalledBuild } from '../domain/finding/version-findings.ts';
+import type { InstalledBuild } from '../domain/finding/shared-params.ts';
 import { parseReleaseVersion } from '../domain/observation/release.ts';
 import { shortenError, truncate } from '../domain/common/truncate.ts';
 

@@ -1,11 +1,11 @@
 /** Builds a cluster's first record of problems from the findings, alerts and impact that 0.4.0 or earlier has stored. */
 import * as z from 'zod';
+import { isHealthyKind } from '../../domain/finding/finding.ts';
 import { STORED_MEMBER, lenientRecord, lenientArray } from '../context/stored-schemas.ts';
 import { parseJson } from '../../domain/common/json.ts';
 import { listFiringAlerts } from '../../domain/watch/watch-state.ts';
 import { parseLegacyFindingKey } from '../../domain/run/legacy-timeline-text.ts';
-import { FINDING_KINDS } from '../../domain/finding/finding-kinds.ts';
-import { getProblemTraits } from '../../domain/finding/problem-traits.ts';
+import { FINDING_KINDS, getProblemTraits } from '../../domain/finding/finding-kinds.ts';
 import { IMPACT_GROUPS } from '../../domain/cluster/impact.ts';
 import { toProblemKey, type AffectedInstance } from '../../domain/observation/known-problems.ts';
 import { META_KEYS } from '../../ports/meta-keys.ts';
@@ -59,7 +59,7 @@ export async function loadLegacyRecord(
     ...EMPTY_RECORD,
     problems: [...problems.values()].toReversed(),
     instances: parseInstances(await store.getMeta(META_KEYS.memberStates(cluster)), at),
-    allClear: findings.find(({ kind }) => kind === 'in-step')?.title ?? null,
+    allClear: findings.find(({ kind }) => isHealthyKind(kind))?.title ?? null,
     legacyUntil: members?.at ?? null,
   };
 }
@@ -77,7 +77,7 @@ function toProblems(
   { kind, members, title, isProblem, lastSeenAt }: LegacyFinding,
   at: number,
 ): readonly OpenProblem[] {
-  if (kind === null || kind === 'in-step') return [];
+  if (kind === null || isHealthyKind(kind)) return [];
   const severity = isProblem === true ? 'warning' : 'info';
   const problem = {
     kind,

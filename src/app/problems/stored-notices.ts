@@ -12,8 +12,7 @@ import {
   type Notice,
 } from '../../domain/watch/watch-state.ts';
 import { lenientArray, STORED_PROBLEM_ID, STORED_MEMBER } from '../context/stored-schemas.ts';
-import { isAdvisory } from '../../domain/finding/finding-kinds.ts';
-import { getProblemTraits } from '../../domain/finding/problem-traits.ts';
+import { isAdvisory, getProblemTraits } from '../../domain/finding/finding-kinds.ts';
 import { HOST_DOWN } from '../../domain/finding/subjects.ts';
 import { META_KEYS } from '../../ports/meta-keys.ts';
 import type { ClusterName } from '../../domain/common/ids.ts';

@@ -2,6 +2,7 @@
  * Implements `status` and `explain`, which probe clusters and report their health, and builds the buttons on their
  * cards.
  */
+import { isHealthyKind } from '../../domain/finding/finding.ts';
 import { findPerformingCommand } from '../../domain/remediation/remediation-step.ts';
 import type { Message, Action } from '../../chat/message.ts';
 import { explanationData, explanationMessage, THREAD_DEPTH, FULL_DEPTH } from '../../chat/views/explanation.ts';
@@ -110,7 +111,7 @@ export async function buildHistoryMessage(
 }
 
 function hasNoFindings(diagnosis: Diagnosis): boolean {
-  return diagnosis.findings.every((finding) => finding.kind === 'in-step' || finding.isAccepted);
+  return diagnosis.findings.every((finding) => isHealthyKind(finding.kind) || finding.isAccepted);
 }
 
 /** The button that performs the first step is the primary one. */

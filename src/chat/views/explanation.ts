@@ -5,7 +5,7 @@
  */
 import { findNextStep, type RemediationStep } from '../../domain/remediation/remediation-step.ts';
 import type { ExplanationData } from '../../json/data.ts';
-import type { Evidence, Finding } from '../../domain/finding/finding.ts';
+import { type Evidence, type Finding, isHealthyKind } from '../../domain/finding/finding.ts';
 import { formatFindingCause, formatFindingTitle } from '../../messages/findings/index.ts';
 import { formatMissingMembersYaml } from '../../messages/findings/inventory.ts';
 import { formatEvidence, formatEvidenceSource } from '../../messages/evidence.ts';
@@ -74,7 +74,7 @@ export function explanationMessage(
   const isOnlyPaused = run?.isPaused === true && tone === 'good';
   // The title of an advisory already says that the cluster is otherwise healthy.
   const showsHealthy = !isOnlyPaused && diagnosis.findings.length === 1;
-  const findings = diagnosis.findings.filter(({ kind }) => showsHealthy || kind !== 'in-step');
+  const findings = diagnosis.findings.filter(({ kind }) => showsHealthy || !isHealthyKind(kind));
   const [worst] = findings;
   const steps = diagnosis.remediation.slice(0, MAX_LISTED_STEPS);
   const owners = steps.map((_, index) => findOwner(diagnosis.remediation.slice(index)) ?? worst);

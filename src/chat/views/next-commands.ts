@@ -1,4 +1,5 @@
 /** Chooses the commands to suggest after `status` and `explain`, based on the first step of the remediation list. */
+import { isHealthyKind } from '../../domain/finding/finding.ts';
 import { formatNextCommand } from '../../domain/remediation/next-command.ts';
 import type { ActiveRun } from '../../domain/plan/actions.ts';
 import type { Triage } from '../../domain/remediation/triage.ts';
@@ -26,7 +27,7 @@ export function commandsAfterExplanation(
 }
 
 function isAllClear({ findings: [worst] }: Advice): boolean {
-  return worst === undefined || worst.kind === 'in-step';
+  return worst === undefined || isHealthyKind(worst.kind);
 }
 
 /** Returns the command that performs the first step or, if that takes a person, shows its cause. */

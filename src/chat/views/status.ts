@@ -14,7 +14,7 @@ import type { Diagnosis, MemberAssessment } from '../../domain/diagnosis/types.t
 import type { Triage } from '../../domain/remediation/triage.ts';
 import { getShownPhase } from '../../domain/cluster/liveness.ts';
 import type { FindingKind } from '../../domain/finding/finding-kinds.ts';
-import { risksSecondCopy, type Finding } from '../../domain/finding/finding.ts';
+import { risksSecondCopy, type Finding, isHealthyKind } from '../../domain/finding/finding.ts';
 import { parseReleaseVersion } from '../../domain/observation/release.ts';
 import { formatPlainFindingTitle, formatFindingTitle } from '../../messages/findings/index.ts';
 import { hasImpact, NO_IMPACT, type InstanceImpact, type InstanceGroup } from '../../domain/cluster/impact.ts';
@@ -198,7 +198,7 @@ function formatHeadline(diagnosis: Triage): string {
 
 /** True if the cluster is healthy and there is no other finding, not even an advisory. */
 function isAllClear({ findings }: Diagnosis): boolean {
-  return findings[0]?.kind === 'in-step';
+  return isHealthyKind(findings[0]?.kind);
 }
 
 /** Summarizes a healthy cluster. This replaces the finding's title, which would repeat the headline. */
@@ -236,7 +236,7 @@ function selectFindings(diagnosis: Diagnosis): FindingList {
   const isDown = findOutageHeadline(diagnosis) !== null;
   const inHeadline = isDown ? null : findHeadlineFinding(diagnosis, pkg);
   const listed = diagnosis.findings.filter(
-    (one) => one !== inHeadline && one.kind !== 'in-step' && !(isDown && repeatsMemberState(one)),
+    (one) => one !== inHeadline && !isHealthyKind(one.kind) && !(isDown && repeatsMemberState(one)),
   );
   const titles = listed.map((finding) =>
     truncateSentences(formatPlainFindingTitle(finding, pkg), MAX_FINDING_LINES * (PHONE_WIDTH - 3)),

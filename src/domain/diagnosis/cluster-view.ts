@@ -7,7 +7,7 @@ import { isOnline, isReady, isRunning } from '../cluster/liveness.ts';
 import { findLeaderName } from '../cluster/raft.ts';
 import { type MemberName, memberNames } from '../common/ids.ts';
 import type { Evidence } from '../finding/finding.ts';
-import type { DialErrorKind } from '../finding/finding-params.ts';
+import type { DialErrorKind } from '../finding/shared-params.ts';
 import type { ConnectionResult } from '../observation/observation.ts';
 import {
   type DiagnosisContext,

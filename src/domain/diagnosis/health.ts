@@ -1,6 +1,6 @@
 /** Reduces a diagnosis to the four states that monitoring systems use. */
 import type { MemberName } from '../common/ids.ts';
-import type { SlowHost } from '../finding/finding-params.ts';
+import type { SlowHost } from '../finding/kinds/probe.ts';
 import type { Diagnosis } from './types.ts';
 import { getUrgency } from '../finding/checks.ts';
 import { isRunning } from '../cluster/liveness.ts';

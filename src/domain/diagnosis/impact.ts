@@ -1,7 +1,6 @@
 /** Lists the instances that one probe shows to be affected, in time linear in their number. */
 import { type groupCopies, toProcessName, type Placement } from '../cluster/instances.ts';
-import type { FindingKind } from '../finding/finding-kinds.ts';
-import { getProblemTraits } from '../finding/problem-traits.ts';
+import { type FindingKind, getProblemTraits } from '../finding/finding-kinds.ts';
 import type { ClusterObservation } from '../observation/observation.ts';
 import { listDownHosts } from './health.ts';
 import type { Diagnosis, MemberAssessment } from './types.ts';

@@ -5,9 +5,8 @@
 import { type MemberName, memberNames } from '../common/ids.ts';
 import { type Evidence, createFinding, type Finding } from '../finding/finding.ts';
 import type { EvidenceParams } from '../finding/evidence.ts';
-import { type FindingKind, getFindingTraits } from '../finding/finding-kinds.ts';
-import type { FindingData } from '../finding/finding-params.ts';
-import type { InstalledBuild } from '../finding/version-findings.ts';
+import { type FindingKind, getFindingTraits, type FindingData } from '../finding/finding-kinds.ts';
+import type { InstalledBuild } from '../finding/shared-params.ts';
 import type { LogFact, MemberRow } from '../observation/observation.ts';
 import { parseReleaseVersion } from '../observation/release.ts';
 import {

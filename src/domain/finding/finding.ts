@@ -1,7 +1,7 @@
 /** A finding is one result of a diagnosis: a kind with its facts, and the evidence. The planner adds the advice. */
 import type { MemberName } from '../common/ids.ts';
 import type { EvidenceParams } from './evidence.ts';
-import type { FindingData } from './finding-params.ts';
+import { type FindingData, type FindingKind, getKindDefinition } from './finding-kinds.ts';
 import type { ProblemId } from '../observation/known-problems.ts';
 
 export type Severity = 'info' | 'warning' | 'critical';
@@ -46,9 +46,19 @@ export function createFinding(data: FindingData, { extensionsMissing = [], ...de
   return { ...data, ...details, extensionsMissing };
 }
 
-/** Whether an instance runs twice, or would if it were started on the member that has its record. */
-export function risksSecondCopy({ kind, says }: FindingData): boolean {
-  return kind === 'instance-duplicated' || (kind === 'instance-stray' && says.of === 'elsewhere');
+/** See `KindDefinition.risksSecondCopy`. */
+export function risksSecondCopy<K extends FindingKind>({ kind, says }: FindingData<K>): boolean {
+  return getKindDefinition(kind).risksSecondCopy?.(says) ?? false;
+}
+
+/** See `KindDefinition.suggestsRecovery`. */
+export function suggestsRecovery<K extends FindingKind>({ kind, says }: FindingData<K>): boolean {
+  return getKindDefinition(kind).suggestsRecovery?.(says) ?? false;
+}
+
+/** Whether this kind of finding says that the cluster is healthy. */
+export function isHealthyKind(kind: string | null | undefined): boolean {
+  return kind === 'in-step';
 }
 
 type FindingOptions = Omit<FindingDetails, 'extensionsMissing'> & Partial<Pick<FindingDetails, 'extensionsMissing'>>;

@@ -1,8 +1,6 @@
 /** Splits a finding into its problems: one for each thing that it is about. */
 import type { Finding, FindingSubject } from './finding.ts';
-import { getFindingCheck } from './checks.ts';
-import { getProblemTraits } from './problem-traits.ts';
-import { DAY_MS } from '../time/units.ts';
+import { type FindingData, type FindingKind, getKindDefinition, getProblemTraits } from './finding-kinds.ts';
 
 /** The subject of `member-unreachable` for a host that the cluster has lost too. */
 export const HOST_DOWN = 'down';
@@ -10,8 +8,7 @@ export const HOST_DOWN = 'down';
 /** `all` are the findings of the same diagnosis. */
 export function listSubjects(finding: Finding, all: readonly Finding[]): readonly FindingSubject[] {
   const { kind, members, says, subjects } = finding;
-  // A member that is busy with Lockstep's own step is unknown, which is not a problem of the cluster.
-  if (kind === 'in-step' || (kind === 'probe-incomplete' && says.of === 'busy')) return [];
+  if (!isProblem(finding)) return [];
   if (subjects !== undefined) return subjects;
   if (members.length === 0 || getProblemTraits(kind).isClusterWide) return [{ member: null, subject: null }];
   const own = members.map((member) => ({ member, subject: findSharedSubject(finding) }));
@@ -21,15 +18,13 @@ export function listSubjects(finding: Finding, all: readonly Finding[]): readonl
   return [...own, ...down.map((member) => ({ member, subject: HOST_DOWN }))];
 }
 
-function findSharedSubject(finding: Finding): string | null {
-  const { kind, says } = finding;
-  if (kind === 'probe-incomplete' || kind === 'check-incomplete') return getFindingCheck(finding);
-  if (kind === 'certificate-expiring' || kind === 'certificate-expired') return says.certificate;
-  if (kind === 'daemon-crashed') return says.frame ?? says.pattern;
-  return kind === 'microcloud-skew' ? says.snap : null;
+function isProblem<K extends FindingKind>({ kind, says }: FindingData<K>): boolean {
+  return getKindDefinition(kind).isProblem?.(says) ?? true;
 }
 
-const CERTIFICATE_DUE_MS = 7 * DAY_MS;
+function findSharedSubject<K extends FindingKind>({ kind, says }: FindingData<K>): string | null {
+  return getKindDefinition(kind).findSubject?.(says) ?? null;
+}
 
 /** Larger counts, such as those of degraded objects, change with every probe. */
 const MAX_EXACT_COUNT = 16;
@@ -40,12 +35,6 @@ export function measureCount(count: number): number {
 }
 
 /** Returns a number that grows by one when a problem gets worse. Most have no degrees. */
-export function measureExtent({ kind, says }: Finding, member: string | null): number {
-  if (kind === 'daemon-crashed') return says.count;
-  if (kind === 'ovn-degraded') return says.missing;
-  if (kind === 'certificate-expiring') return Number(says.remainingMs < CERTIFICATE_DUE_MS);
-  if (kind !== 'disk-low') return 0;
-  const free = says.free.find((one) => one.member === member);
-  // Each halving adds one.
-  return -Math.log2(1 + (free?.inodes ?? free?.bytes ?? 0));
+export function measureExtent<K extends FindingKind>({ kind, says }: FindingData<K>, member: string | null): number {
+  return getKindDefinition(kind).measureExtent?.(says, member) ?? 0;
 }

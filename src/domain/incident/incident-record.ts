@@ -5,7 +5,7 @@
  * problem ends here only when the cluster's record says so.
  */
 import type { ProblemKind } from '../diagnosis/sight/problem-sources.ts';
-import { getProblemTraits } from '../finding/problem-traits.ts';
+import { getProblemTraits } from '../finding/finding-kinds.ts';
 import { toProblemKey, type AffectedInstance, type ProblemId } from '../observation/known-problems.ts';
 import type { ClusterObservation } from '../observation/observation.ts';
 import type { EndedProblem, RecordChange } from '../problems/advance.ts';

@@ -6,14 +6,14 @@
  * The lead-up is everything recorded since the problem began, or since the last resolution if that is later. If the
  * cause is known, it also includes the entry that first reported the cause, regardless of its age.
  */
-import { type FindingKind, isAdvisory } from '../finding/finding-kinds.ts';
+import { type FindingKind, isAdvisory, getProblemTraits } from '../finding/finding-kinds.ts';
 import type { IncidentId } from '../common/ids.ts';
+import { isHealthyKind } from '../finding/finding.ts';
 import { DAY_MS } from '../time/units.ts';
 import { getReportedState, type TimelineEntry } from '../timeline/timeline.ts';
 import { hasImpact, NO_IMPACT } from '../cluster/impact.ts';
 import { findImpact } from './incident-impact.ts';
 import { isDownState } from './swimlanes.ts';
-import { getProblemTraits } from '../finding/problem-traits.ts';
 
 /** What the caller that opens an incident knows about its cause. */
 export interface IncidentCause {
@@ -116,8 +116,8 @@ function applyEntry(
     else active.delete(`member ${member}`);
   }
   // A finding about a member that was removed never clears.
-  if (finding === 'in-step') for (const [key, one] of active) if (one.kind === 'finding-appeared') active.delete(key);
-  if (finding === undefined || finding === 'in-step') return;
+  if (isHealthyKind(finding)) for (const [key, one] of active) if (one.kind === 'finding-appeared') active.delete(key);
+  if (finding === undefined || isHealthyKind(finding)) return;
   // A finding can clear on one member at a time.
   for (const name of members.length === 0 || getProblemTraits(finding).isClusterWide ? [''] : members) {
     if (kind === 'finding-cleared') active.delete(`${finding}@${name}`);

@@ -1,12 +1,13 @@
 /** Derives the facts of a report's opening from its entries: the causes and the detection time. */
 import { getFindingTraits } from '../finding/finding-kinds.ts';
+import { isHealthyKind } from '../finding/finding.ts';
 import type { TimelineEntry } from '../timeline/timeline.ts';
 import { ONSET_MARGIN_MS, type ReportSubject } from './report-subject.ts';
 import type { DurationRange } from '../time/units.ts';
 
 /** Whether the entry reports a finding that can explain an incident. */
 export function isFault({ kind, finding }: TimelineEntry): boolean {
-  if (kind !== 'finding-appeared' || finding === 'in-step') return false;
+  if (kind !== 'finding-appeared' || isHealthyKind(finding)) return false;
   return finding === undefined || getFindingTraits(finding).role !== 'advisory';
 }
 

@@ -1,6 +1,6 @@
 /** Sums up an incident's problems for people: one row for each thing that went wrong, with its harm and its repair. */
 import { groupBy } from '../common/group-by.ts';
-import { getProblemTraits } from '../finding/problem-traits.ts';
+import { getProblemTraits } from '../finding/finding-kinds.ts';
 import { isOnlyLossOfSight } from '../problems/sightings.ts';
 import type { Run, StepRecord } from '../run/run.ts';
 import { getStepTraits } from '../run/step-traits.ts';

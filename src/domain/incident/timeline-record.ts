@@ -2,8 +2,9 @@
  * Reads problems and instances from timeline entries, for what has no stored record: an incident of Lockstep 0.5.0 or
  * earlier, a run or a cluster. Entries have no subjects, and name only the first instances.
  */
-import { getProblemTraits } from '../finding/problem-traits.ts';
+import { getProblemTraits } from '../finding/finding-kinds.ts';
 import { IMPACT_GROUPS } from '../cluster/impact.ts';
+import { isHealthyKind } from '../finding/finding.ts';
 import { toProblemKey } from '../observation/known-problems.ts';
 import type { TimelineEntry } from '../timeline/timeline.ts';
 import { findImpact } from './incident-impact.ts';
@@ -41,7 +42,7 @@ function readProblems(entries: readonly TimelineEntry[]): readonly OwnedProblem[
   for (const entry of entries) {
     const { kind, cluster, finding, members = [], happenedAt: from, text: title } = entry;
     if (finding === undefined || (kind !== 'finding-appeared' && kind !== 'finding-cleared')) continue;
-    if (finding === 'in-step') {
+    if (isHealthyKind(finding)) {
       for (const [key, problem] of open)
         if (kind === 'finding-appeared' && problem.cluster === cluster) close(key, entry);
       continue;

@@ -1,6 +1,6 @@
 /** Message params for the reasons why a plan is refused. `src/messages` builds the text. */
 import type { MemberName, ClusterName } from '../common/ids.ts';
-import type { FindingTitleData } from '../finding/finding-params.ts';
+import type { FindingTitleData } from '../finding/finding-kinds.ts';
 import type { NodeRow, LockFacts } from '../observation/observation.ts';
 import type { VersionMove } from './actions.ts';
 import type { AccessRefusals } from './member-access.ts';

@@ -7,9 +7,8 @@ import { isLossOfSight, isWorse, listSightings, type Sighting } from './sighting
 import { groupBy } from '../common/group-by.ts';
 import { sha256 } from '../common/canonical-json.ts';
 import { toProblemKey, type ProblemId, type Acceptance, type KnownProblem } from '../observation/known-problems.ts';
-import { isFindingKind, getFindingTraits } from '../finding/finding-kinds.ts';
+import { isFindingKind, getFindingTraits, getProblemTraits } from '../finding/finding-kinds.ts';
 import type { Severity } from '../finding/finding.ts';
-import { getProblemTraits } from '../finding/problem-traits.ts';
 import type { Triage } from '../remediation/triage.ts';
 
 export type AcceptanceEnd = 'expired' | 'worse';

@@ -12,9 +12,8 @@ import { listUnlistedHosts } from '../diagnosis/impact.ts';
 import { isLoadExcuse } from '../diagnosis/sight/load-excuse.ts';
 import { listAnsweredSources } from '../diagnosis/sight/unread-sources.ts';
 import type { Diagnosis } from '../diagnosis/types.ts';
-import { getFindingTraits } from '../finding/finding-kinds.ts';
-import type { Finding } from '../finding/finding.ts';
-import { getProblemTraits } from '../finding/problem-traits.ts';
+import { getFindingTraits, getProblemTraits } from '../finding/finding-kinds.ts';
+import { type Finding, isHealthyKind } from '../finding/finding.ts';
 import {
   mayBeStopped,
   toProblemKey,
@@ -64,7 +63,7 @@ export function advanceRecord(before: ProblemRecord, probe: RecordedProbe, now: 
 
   const { problems, appeared, ended } = advanceProblems(before, probe);
   const isClear = problems.every(({ severity }) => severity === 'info');
-  const allClear = isClear ? diagnosis.findings.find(({ kind }) => kind === 'in-step') : undefined;
+  const allClear = isClear ? diagnosis.findings.find(({ kind }) => isHealthyKind(kind)) : undefined;
   const copies = groupCopies(context.observation.members);
   const record: ProblemRecord = {
     probe: { startedAt, endedAt },

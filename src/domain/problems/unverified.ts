@@ -6,7 +6,7 @@ import type { DiagnosisContext } from '../diagnosis/diagnosis-context.ts';
 import type { Diagnosis } from '../diagnosis/types.ts';
 import { sortByCause } from '../finding/checks.ts';
 import { getFindingTraits, isFindingKind } from '../finding/finding-kinds.ts';
-import { createFinding, type Finding, type Severity } from '../finding/finding.ts';
+import { createFinding, type Finding, type Severity, isHealthyKind } from '../finding/finding.ts';
 import type { KnownProblem } from '../observation/known-problems.ts';
 import { advanceAcceptance } from './acceptance.ts';
 import { reviewProblems } from './review.ts';
@@ -37,7 +37,7 @@ export function withUnverified(context: DiagnosisContext, diagnosis: Diagnosis):
   );
   if (unverified.length === 0) return diagnosis;
   const named = groupBy(unverified, ({ title }) => title).map((group) => nameProblems(context, group));
-  const others = diagnosis.findings.filter(({ kind }) => kind !== 'in-step');
+  const others = diagnosis.findings.filter(({ kind }) => !isHealthyKind(kind));
   return { ...diagnosis, unverified, findings: sortByCause([...others, ...named]) };
 }
 

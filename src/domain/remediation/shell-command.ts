@@ -1,7 +1,7 @@
 /** The shell commands that Lockstep can print for a person to run. `src/text/shell-commands.ts` has their lines. */
 import type { MemberName } from '../common/ids.ts';
 import type { Fence } from '../cluster/fence.ts';
-import type { ThinPoolName } from '../finding/storage-findings.ts';
+import type { ThinPoolName } from '../finding/shared-params.ts';
 
 /** Read-only commands that show a problem which only a person can fix. */
 export type Inspection =

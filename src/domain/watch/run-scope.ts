@@ -8,8 +8,14 @@ import { getStepTraits } from '../run/step-traits.ts';
 import { listRunSteps, type RunStep } from '../run/steps.ts';
 import { isStrategy } from '../common/strategy-names.ts';
 import { listDeadMembers } from '../plan/plan.ts';
-import { getFindingTraits } from '../finding/finding-kinds.ts';
-import { getProblemTraits, RUN_EFFECTS, type RunEffect } from '../finding/problem-traits.ts';
+import {
+  getFindingTraits,
+  getProblemTraits,
+  getKindDefinition,
+  type FindingKind,
+  type FindingData,
+} from '../finding/finding-kinds.ts';
+import { RUN_EFFECTS, type RunEffect } from '../finding/problem-traits.ts';
 import type { Finding } from '../finding/finding.ts';
 import { getFindingCheck } from '../finding/checks.ts';
 
@@ -103,9 +109,7 @@ export function isAnnounced(
   return effect !== null && finding.members.length > 0 && finding.members.every((member) => covers(member, effect));
 }
 
-/** Refines the trait `causedBy` by the finding's facts. */
-function findCause({ kind, says }: Finding): RunEffect | null {
-  if (kind === 'instance-stray' && says.of === 'evacuated') return 'instances';
-  if (kind === 'daemon-hung' && says.of === 'suspended') return null;
-  return getProblemTraits(kind).causedBy;
+function findCause<K extends FindingKind>({ kind, says }: FindingData<K>): RunEffect | null {
+  const { problem, findRunEffect } = getKindDefinition(kind);
+  return findRunEffect === undefined ? problem.causedBy : findRunEffect(says);
 }

@@ -9,7 +9,7 @@
 import { getInstalledBuild } from '../diagnosis/rule-helpers.ts';
 import type { Diagnosis, MemberAssessment } from '../diagnosis/types.ts';
 import { type Evidence, type Finding, createFinding } from '../finding/finding.ts';
-import type { UpdateDirection } from '../finding/version-findings.ts';
+import type { UpdateDirection } from '../finding/kinds/snap-updates.ts';
 import type { ClusterObservation } from '../observation/observation.ts';
 import { findRelease, findTrack, parseReleaseVersion, type ReleaseTable } from '../observation/release.ts';
 import {

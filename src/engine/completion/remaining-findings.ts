@@ -1,6 +1,6 @@
 /** Describes the findings that remain after a run's last step. The titles are stored as formatted text. */
 import type { Finding } from '../../domain/finding/finding.ts';
-import { getProblemTraits } from '../../domain/finding/problem-traits.ts';
+import { getProblemTraits } from '../../domain/finding/finding-kinds.ts';
 import type { RunEvent } from '../../domain/timeline/event-payloads.ts';
 import { formatFindingTitle } from '../../messages/findings/index.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';

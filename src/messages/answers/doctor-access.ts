@@ -1,7 +1,7 @@
 /** Text of the `doctor` checks of how Lockstep reaches a cluster: SSH, root, the access mode and the member list. */
 import { assertNever } from '../../domain/common/assert-never.ts';
 import type { StepGroup } from '../../domain/plan/step-groups.ts';
-import type { FindingData } from '../../domain/finding/finding-params.ts';
+import type { FindingData } from '../../domain/finding/finding-kinds.ts';
 import type { ClusterConfig, Member } from '../../domain/observation/cluster-config.ts';
 import type { FailedReach, OlderProgram } from '../../domain/observation/observation.ts';
 import { formatMismatches, formatMissingMembersYaml } from '../findings/inventory.ts';

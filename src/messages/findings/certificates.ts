@@ -1,5 +1,5 @@
 /** Messages for findings about the cluster certificate and the members' server certificates. */
-import type { FindingData } from '../../domain/finding/finding-params.ts';
+import type { FindingData } from '../../domain/finding/finding-kinds.ts';
 import { inflect, joinSentences, listTruncated } from '../../text/grammar.ts';
 import { formatDuration } from '../../text/time.ts';
 import type { FindingMessages, FindingText } from './types.ts';

@@ -1,6 +1,6 @@
 /** Messages for findings about members that Lockstep cannot reach or log in to. */
 import { assertNever } from '../../domain/common/assert-never.ts';
-import type { FindingData } from '../../domain/finding/finding-params.ts';
+import type { FindingData } from '../../domain/finding/finding-kinds.ts';
 import { listTruncated, joinSentences, inflect } from '../../text/grammar.ts';
 import { formatSeconds } from '../../text/time.ts';
 import type { FindingMessages, FindingText } from './types.ts';

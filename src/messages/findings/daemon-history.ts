@@ -4,7 +4,7 @@ import { formatDuration } from '../../text/time.ts';
 import { explainCrash, getStartupErrors } from './startup-errors.ts';
 import type { FindingMessages } from './types.ts';
 import { formatProcessName } from '../../text/stop-gate.ts';
-import type { FindingData } from '../../domain/finding/finding-params.ts';
+import type { FindingData } from '../../domain/finding/finding-kinds.ts';
 
 function formatMinutes(ms: number): string {
   return formatDuration(Math.max(1, Math.round(ms / 60_000)) * 60_000);

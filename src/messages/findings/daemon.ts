@@ -4,7 +4,7 @@ import { formatDuration } from '../../text/time.ts';
 import { listTruncated, quoteOutput, joinSentences, inflect } from '../../text/grammar.ts';
 import { explainStartupError, formatCircumstances } from './startup-errors.ts';
 import type { FindingText, FindingMessages } from './types.ts';
-import type { FindingData } from '../../domain/finding/finding-params.ts';
+import type { FindingData } from '../../domain/finding/finding-kinds.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
 
 type DaemonFindingKind =

@@ -1,5 +1,5 @@
 /** Messages for findings about members that were declared dead or have left the cluster. */
-import type { DeadHostState } from '../../domain/finding/finding-params.ts';
+import type { DeadHostState } from '../../domain/finding/kinds/dead-members.ts';
 import { inflect, joinSentences, listAll, listTruncated, plural } from '../../text/grammar.ts';
 import type { FindingMessages } from './types.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';

@@ -1,7 +1,7 @@
 /** Messages for findings about a release that fails to start on every member. */
 import { listTruncated, quoteOutput, joinSentences } from '../../text/grammar.ts';
 import type { FindingText, FindingMessages } from './types.ts';
-import type { FindingData } from '../../domain/finding/finding-params.ts';
+import type { FindingData } from '../../domain/finding/finding-kinds.ts';
 
 export const FAILING_RELEASE_MESSAGES: FindingMessages<'release-fails'> = {
   'release-fails': formatFailingRelease,

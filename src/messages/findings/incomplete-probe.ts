@@ -3,7 +3,7 @@ import { LOAD_EXCUSE_MS } from '../../domain/diagnosis/sight/load-excuse.ts';
 import { formatDuration } from '../../text/time.ts';
 import { assertNever } from '../../domain/common/assert-never.ts';
 import type { CheckId } from '../../domain/finding/check-ids.ts';
-import type { EssentialPart, SlowHost } from '../../domain/finding/finding-params.ts';
+import type { EssentialPart, SlowHost } from '../../domain/finding/kinds/probe.ts';
 import { listTruncated, inflect, joinSentences } from '../../text/grammar.ts';
 import { formatSilentPool } from './storage.ts';
 import type { FindingMessages } from './types.ts';

@@ -3,7 +3,7 @@
  * displayed.
  */
 import type { Finding } from '../../domain/finding/finding.ts';
-import type { FindingData, FindingTitleData } from '../../domain/finding/finding-params.ts';
+import type { FindingData, FindingTitleData } from '../../domain/finding/finding-kinds.ts';
 import { CERTIFICATE_FINDING_MESSAGES } from './certificates.ts';
 import { DAEMON_HISTORY_MESSAGES } from './daemon-history.ts';
 import { RESOURCE_FINDING_MESSAGES } from './resources.ts';

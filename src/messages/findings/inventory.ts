@@ -1,6 +1,7 @@
 /** Messages for findings about mismatches between the configuration, the nodes table and the raft configuration. */
 import { assertNever } from '../../domain/common/assert-never.ts';
-import type { FindingData, InventoryMismatch, UnconfiguredMember } from '../../domain/finding/finding-params.ts';
+import type { FindingData } from '../../domain/finding/finding-kinds.ts';
+import type { InventoryMismatch, UnconfiguredMember } from '../../domain/finding/kinds/inventory.ts';
 import { listTruncated, joinSentences, inflect, formatReported } from '../../text/grammar.ts';
 import type { FindingMessages, FindingText } from './types.ts';
 

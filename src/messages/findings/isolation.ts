@@ -1,6 +1,6 @@
 /** Messages for findings about broken links, and about a member that does not take part in a working cluster. */
 import { assertNever } from '../../domain/common/assert-never.ts';
-import type { FindingData } from '../../domain/finding/finding-params.ts';
+import type { FindingData } from '../../domain/finding/finding-kinds.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
 import { listTruncated, quoteOutput, joinSentences, inflect } from '../../text/grammar.ts';
 import type { FindingMessages } from './types.ts';

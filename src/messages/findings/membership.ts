@@ -1,5 +1,5 @@
 /** Messages for findings about hosts that are not working members: uninstalled, standalone, joining or evacuated. */
-import type { FindingData } from '../../domain/finding/finding-params.ts';
+import type { FindingData } from '../../domain/finding/finding-kinds.ts';
 import { formatReported, inflect, listTruncated, quoteOutput } from '../../text/grammar.ts';
 import { formatDuration } from '../../text/time.ts';
 import { formatDifference } from './startup-errors.ts';

@@ -1,6 +1,6 @@
 /** Messages for findings that compare the members' LXD versions with each other and with the cluster database. */
 import { assertNever } from '../../domain/common/assert-never.ts';
-import type { BuildGroup } from '../../domain/finding/version-findings.ts';
+import type { BuildGroup } from '../../domain/finding/kinds/mixed-versions.ts';
 import {
   formatBuild,
   formatChannels,

@@ -1,5 +1,5 @@
 /** Messages for findings about the packaging, and about apt's packages. */
-import type { FindingData } from '../../domain/finding/finding-params.ts';
+import type { FindingData } from '../../domain/finding/finding-kinds.ts';
 import { getPackaging, type Packaging } from '../../domain/observation/packaging.ts';
 import type { FindingMessages } from './types.ts';
 import { inflect, joinSentences, listAll, listTruncated } from '../../text/grammar.ts';

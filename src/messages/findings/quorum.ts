@@ -1,5 +1,6 @@
 /** Messages for findings about a lost quorum and stale heartbeats. */
-import type { DialErrorKind, FindingData } from '../../domain/finding/finding-params.ts';
+import type { DialErrorKind } from '../../domain/finding/shared-params.ts';
+import type { FindingData } from '../../domain/finding/finding-kinds.ts';
 import { listTruncated, quoteOutput, joinSentences, inflect } from '../../text/grammar.ts';
 import { formatDuration } from '../../text/time.ts';
 import type { FindingText, FindingMessages } from './types.ts';

@@ -1,5 +1,5 @@
 /** Messages for findings about storage pools, networks and LXD's own warnings. */
-import type { ResourceFailure, UnavailableResource } from '../../domain/finding/finding-params.ts';
+import type { ResourceFailure, UnavailableResource } from '../../domain/finding/shared-params.ts';
 import { formatReported, inflect, joinSentences, listTruncated, quoteOutput } from '../../text/grammar.ts';
 import { formatDuration } from '../../text/time.ts';
 import { formatFailedPool, formatPoolUsers } from './storage.ts';

@@ -1,5 +1,5 @@
 /** Explains known LXD startup errors that are unrelated to version skew, in clauses that follow "LXD fails to start:". */
-import type { BuildDifference, FailureLine } from '../../domain/finding/finding-params.ts';
+import type { BuildDifference, FailureLine } from '../../domain/finding/shared-params.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
 import { formatReported, inflect, joinSentences, listTruncated, quoteOutput } from '../../text/grammar.ts';
 import { formatDuration } from '../../text/time.ts';

@@ -1,6 +1,9 @@
 /** Messages for findings about local storage pools and the space under them. */
 import { assertNever } from '../../domain/common/assert-never.ts';
-import type { FailedPool, LowSpace, PoolUsers, SilentPool } from '../../domain/finding/storage-findings.ts';
+import type { FailedPool } from '../../domain/finding/kinds/storage.ts';
+import type { LowSpace } from '../../domain/finding/kinds/disks.ts';
+import type { PoolUsers } from '../../domain/finding/shared-params.ts';
+import type { SilentPool } from '../../domain/finding/kinds/probe.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
 import {
   formatMebibytes,

@@ -1,5 +1,5 @@
 /** Types shared by the finding message catalogs. */
-import type { FindingData } from '../../domain/finding/finding-params.ts';
+import type { FindingData } from '../../domain/finding/finding-kinds.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
 
 export interface FindingText {

@@ -3,7 +3,7 @@
  * first.
  */
 import { assertNever } from '../../domain/common/assert-never.ts';
-import type { FindingData } from '../../domain/finding/finding-params.ts';
+import type { FindingData } from '../../domain/finding/finding-kinds.ts';
 import { formatBuild, listTruncated, joinSentences, inflect } from '../../text/grammar.ts';
 import type { FindingText, FindingMessages } from './types.ts';
 import { memberNames } from '../../domain/common/ids.ts';

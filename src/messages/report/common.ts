@@ -4,6 +4,7 @@
  */
 import { assertNever } from '../../domain/common/assert-never.ts';
 import { toDisplayName } from '../../domain/common/person.ts';
+import { isHealthyKind } from '../../domain/finding/finding.ts';
 import { formatDuration } from '../../text/time.ts';
 import type { Incident, Attribution } from '../../domain/incident/incident.ts';
 import type { Run } from '../../domain/run/run.ts';
@@ -79,7 +80,7 @@ export function getKindGroup(kind: TimelineKind): KindGroup {
 
 /** Returns the kind to show an entry as. "Healthy" is stored as a finding, but reports no problem. */
 export function getDisplayKind({ kind, finding }: TimelineEntry): TimelineKind {
-  return finding === 'in-step' ? 'status-read' : kind;
+  return isHealthyKind(finding) ? 'status-read' : kind;
 }
 
 /** Names for the entry kinds whose stored name would not be understood. */

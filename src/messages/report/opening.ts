@@ -1,4 +1,5 @@
 /** The opening of a report: what people have noted, five sentences about its incident, and the key events. The caller escapes the text. */
+import { isHealthyKind } from '../../domain/finding/finding.ts';
 import { listDowntimes } from '../../domain/incident/instance-downtime.ts';
 import { findImpact } from '../../domain/incident/incident-impact.ts';
 import { toDisplayName } from '../../domain/common/person.ts';
@@ -308,7 +309,7 @@ export function selectKeyEvents({ entries, runs }: ReportSubject): { events: rea
     entries.map(({ entry }) => entry),
     runs,
   );
-  const events = all.filter(({ entry }) => entry.finding !== 'in-step' && !isOwnNote(entry));
+  const events = all.filter(({ entry }) => !isHealthyKind(entry.finding) && !isOwnNote(entry));
   const detected = events.find(({ entry }) =>
     isFault(entry.kind === 'watch-said' ? { ...entry, kind: 'finding-appeared' } : entry),
   );

@@ -1,4 +1,5 @@
 /** Leaves out of the `timeline` card what a neighboring line already says. The exports and the JSON keep every entry. */
+import { isHealthyKind } from '../../domain/finding/finding.ts';
 import { getEntryPayloads } from '../../domain/run/legacy-timeline-text.ts';
 import { isByLockstep, type TimelineEntry } from '../../domain/timeline/timeline.ts';
 import type { StoryEvent } from './events.ts';
@@ -37,8 +38,8 @@ function listImplied(events: readonly StoryEvent[], index: number): readonly Sto
 function showsRecovery(entry: TimelineEntry): boolean {
   const { kind, finding, state } = entry;
   if (kind === 'member-state') return state === 'serving' && finding === undefined;
-  if (kind === 'finding-cleared') return finding !== 'in-step';
-  if (kind === 'finding-appeared') return finding === 'in-step';
+  if (kind === 'finding-cleared') return !isHealthyKind(finding);
+  if (kind === 'finding-appeared') return isHealthyKind(finding);
   const [impact] = getEntryPayloads(entry);
   if (impact?.code !== 'impact') return false;
   return [impact.down, impact.duplicated, impact.unknown, impact.unmanaged].every(({ count }) => count === 0);

@@ -2,9 +2,8 @@
  * Maps refusal codes to the findings that explain them. A guard knows only a code, whereas the diagnosis has read the
  * logs and compared the members. Reusing the finding keeps a refusal consistent with the findings shown next to it.
  */
-import type { FindingData } from '../../domain/finding/finding-params.ts';
-import type { RefusalCode } from '../../domain/finding/refusal-codes.ts';
 import type { FindingKind } from '../../domain/finding/finding-kinds.ts';
+import type { RefusalCode } from '../../domain/finding/refusal-codes.ts';
 import type { Finding } from '../../domain/finding/finding.ts';
 import type { PlannerContext } from '../../procedures/shared/planner-context.ts';
 
@@ -63,15 +62,4 @@ export function listExplainingFindings({ input }: PlannerContext, code: RefusalC
   return input.diagnosis.findings.filter(({ kind, severity }) =>
     code === 'in-step' ? severity !== 'info' : FINDINGS_BY_REFUSAL[code]?.includes(kind) === true,
   );
-}
-
-/** Whether the finding is version skew that a recovery corrects, or something that a recovery deals with as it goes. */
-export function suggestsRecovery({ kind, says }: FindingData): boolean {
-  if (kind === 'daemon-down') return says.of === 'stopped';
-  if (kind === 'unit-failed-or-disabled') return says.of === 'given-up' && says.why === 'versions';
-  if (kind === 'dead-row-blocks') return says.mayBeGivenUp;
-  if (kind === 'stale-counter') return !says.isBesides;
-  if (kind === 'upgrade-waiting') return says.of !== 'failing';
-  if (kind === 'self-healing-version') return says.of === 'some';
-  return ['stale-counter-while-serving', 'mixed-binaries', 'latent-skew', 'healing-on'].includes(kind);
 }

@@ -2,8 +2,7 @@
  * The one table of what to do about each kind of finding. It is total, so a new kind does not compile until it has a
  * step, and with its action the needs in `step-needs.ts`. No rule looks at the order, which `remediation-list.ts` decides.
  */
-import type { FindingKind } from '../../domain/finding/finding-kinds.ts';
-import type { FindingData } from '../../domain/finding/finding-params.ts';
+import type { FindingKind, FindingData } from '../../domain/finding/finding-kinds.ts';
 import type { PlannerContext } from '../../procedures/shared/planner-context.ts';
 import { listTruncated } from '../../text/grammar.ts';
 import { type StepDraft, type StepRules, draftManual } from './step-drafts.ts';

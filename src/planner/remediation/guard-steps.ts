@@ -10,7 +10,7 @@ import type { RefusalCode } from '../../domain/finding/refusal-codes.ts';
 import type { RemediationAction } from '../../domain/remediation/remediation-actions.ts';
 import type { Strategy } from '../../domain/common/strategy-names.ts';
 import { type FindingKind, isAdvisory } from '../../domain/finding/finding-kinds.ts';
-import type { Finding } from '../../domain/finding/finding.ts';
+import { type Finding, suggestsRecovery } from '../../domain/finding/finding.ts';
 import { buildNextCommand } from '../../domain/remediation/next-command.ts';
 import type { NextCommand } from '../../domain/plan/actions.ts';
 import { buildRequest } from '../../domain/plan/operations/requests.ts';
@@ -18,7 +18,7 @@ import { listUnreachable } from '../../procedures/shared/evacuation.ts';
 import { inPhase, type PlannerContext } from '../../procedures/shared/planner-context.ts';
 import type { Reason } from '../../procedures/shared/reasons.ts';
 import { findRecommendedStrategy, findStrategyBlockers } from '../select-strategy.ts';
-import { listExplainingFindings, suggestsRecovery } from './explaining-findings.ts';
+import { listExplainingFindings } from './explaining-findings.ts';
 import { draftFix, draftManual, draftStart, draftWait, type StepDraft, withTypedCommand } from './step-drafts.ts';
 import { draftUnlock } from './steps/host.ts';
 

@@ -2,13 +2,12 @@
  * Turns a finding that a recovery resolves into steps. The planner's guards decide whether the recovery is advised now.
  * If they refuse it, whatever satisfies the first guard comes before it.
  */
+import { suggestsRecovery } from '../../domain/finding/finding.ts';
 import type { RemediationAction } from '../../domain/remediation/remediation-actions.ts';
 import type { Strategy } from '../../domain/common/strategy-names.ts';
-import { getFindingTraits } from '../../domain/finding/finding-kinds.ts';
-import type { FindingData } from '../../domain/finding/finding-params.ts';
+import { getFindingTraits, type FindingData } from '../../domain/finding/finding-kinds.ts';
 import type { PlannerContext } from '../../procedures/shared/planner-context.ts';
 import { findDefaultBlockers, findRecommendedStrategy, findStrategyBlockers } from '../select-strategy.ts';
-import { suggestsRecovery } from './explaining-findings.ts';
 import { deferTo, draftGuardStep, draftRequest, type GuardStep } from './guard-steps.ts';
 import type { StepDraft } from './step-drafts.ts';
 

@@ -1,11 +1,10 @@
 /** Makes the reasons of a refusal agree with the findings and with the remediation list. */
 import type { RefusalCode } from '../../domain/finding/refusal-codes.ts';
-import { getFindingTraits } from '../../domain/finding/finding-kinds.ts';
-import type { Finding } from '../../domain/finding/finding.ts';
-import type { FindingTitleData } from '../../domain/finding/finding-params.ts';
+import { getFindingTraits, type FindingTitleData } from '../../domain/finding/finding-kinds.ts';
+import { type Finding, suggestsRecovery } from '../../domain/finding/finding.ts';
 import type { PlannerContext } from '../../procedures/shared/planner-context.ts';
 import { dedupeReasons, type Reason } from '../../procedures/shared/reasons.ts';
-import { listExplainingFindings, suggestsRecovery } from './explaining-findings.ts';
+import { listExplainingFindings } from './explaining-findings.ts';
 import { diagnose } from '../triage.ts';
 
 /**

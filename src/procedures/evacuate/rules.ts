@@ -3,7 +3,7 @@
  */
 import { listAffectedChecks } from '../../domain/finding/checks.ts';
 import type { MemberName } from '../../domain/common/ids.ts';
-import type { FindingData } from '../../domain/finding/finding-params.ts';
+import type { FindingData } from '../../domain/finding/finding-kinds.ts';
 import type { OperationRequest } from '../../domain/plan/operations/requests.ts';
 import type { StopBlocker } from '../../domain/maintenance/stop-results.ts';
 import { type PlannerContext, type ReachedMember, inPhase } from '../shared/planner-context.ts';

@@ -4,7 +4,8 @@
  */
 import { isOverdue } from '../sight/load-excuse.ts';
 import type { Evidence, Finding, Severity } from '../../finding/finding.ts';
-import type { EssentialPart, FindingData } from '../../finding/finding-params.ts';
+import type { EssentialPart } from '../../finding/kinds/probe.ts';
+import type { FindingData } from '../../finding/finding-kinds.ts';
 import { isDatabaseUnresponsive } from '../database/contradictions.ts';
 import { fatalEvidence, lacksUnits } from '../daemon/daemon.ts';
 import { lacksQuorum } from '../database/quorum.ts';

@@ -3,7 +3,7 @@ import { getMemberTime } from '../../cluster/freshness.ts';
 import { servesDatabase } from '../../cluster/liveness.ts';
 import { memberNames } from '../../common/ids.ts';
 import { toSingleLine } from '../../common/truncate.ts';
-import type { BuildDifference, FailureLine } from '../../finding/finding-params.ts';
+import type { BuildDifference, FailureLine } from '../../finding/shared-params.ts';
 import { DAY_MS } from '../../time/units.ts';
 import type { DiagnosisContext, ReachableMember } from '../diagnosis-context.ts';
 import { findLastRefresh } from '../packaging/snap-changes.ts';

@@ -5,7 +5,7 @@
  */
 import { NO_LEADER_TEXT } from '../database/quorum.ts';
 import { type Evidence, type Finding, createFinding } from '../../finding/finding.ts';
-import type { FailureLine, UnavailableResource } from '../../finding/finding-params.ts';
+import type { FailureLine, UnavailableResource } from '../../finding/shared-params.ts';
 import type { LogFact } from '../../observation/observation.ts';
 import { findFailedRefresh, hasActiveChange, isStoppedByRefresh } from '../packaging/snap-changes.ts';
 import { isWrapperError, pickNewestLine, RAFT_ERROR_PATTERNS } from '../facts/log-analysis.ts';

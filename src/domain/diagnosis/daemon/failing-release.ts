@@ -1,6 +1,6 @@
 /** Rule for a release that fails to start with the same error on every member that was refreshed to it. */
 import type { Finding } from '../../finding/finding.ts';
-import type { PreviousRevision } from '../../finding/finding-params.ts';
+import type { PreviousRevision } from '../../finding/kinds/start-failures.ts';
 import type { BinaryFacts, LogFact } from '../../observation/observation.ts';
 import { findRelease, parseReleaseVersion } from '../../observation/release.ts';
 import { findCurrentFatal, type DiagnosisContext, type ReachableMember } from '../diagnosis-context.ts';

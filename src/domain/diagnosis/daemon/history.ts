@@ -10,7 +10,7 @@ import { type DiagnosisContext, getDaemonAgeMs, type ReachableMember } from '../
 import { getErrorText, logEvidence, hasRootCause } from '../rule-helpers.ts';
 import { findKnownProblem } from '../../observation/known-problems.ts';
 import { isWarning } from '../facts/log-analysis.ts';
-import type { FindingData } from '../../finding/finding-params.ts';
+import type { FindingData } from '../../finding/finding-kinds.ts';
 import { getOutageLogEnd } from '../sight/symptom-age.ts';
 
 /** A single SIGKILL without a cause in the journal is usually an administrator's. */

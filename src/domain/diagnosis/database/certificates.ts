@@ -3,7 +3,7 @@
  * authenticates to the others. LXD gives no warning before either expires.
  */
 import { type Finding, createFinding } from '../../finding/finding.ts';
-import type { CertificateName } from '../../finding/finding-params.ts';
+import type { CertificateName } from '../../finding/kinds/certificates.ts';
 import { DAY_MS } from '../../time/units.ts';
 import { listForeignMembers } from '../membership/cluster-identity.ts';
 import { isStandalone, type DiagnosisContext, type ReachableMember } from '../diagnosis-context.ts';

@@ -4,7 +4,7 @@ import { isRunning } from '../../cluster/liveness.ts';
 import { groupBy } from '../../common/group-by.ts';
 import { memberNames } from '../../common/ids.ts';
 import { createFinding, type Finding } from '../../finding/finding.ts';
-import type { FindingData } from '../../finding/finding-params.ts';
+import type { FindingData } from '../../finding/finding-kinds.ts';
 import { findKnownProblem } from '../../observation/known-problems.ts';
 import { type BrokenLink, getClusterView } from '../cluster-view.ts';
 import { type DiagnosisContext, getDaemonAgeMs, isStandalone, type ReachableMember } from '../diagnosis-context.ts';

@@ -1,6 +1,6 @@
 /** Finds the failed connections between members in their logs and warnings, and classifies the errors. */
 import type { Evidence } from '../../finding/finding.ts';
-import type { DialErrorKind } from '../../finding/finding-params.ts';
+import type { DialErrorKind } from '../../finding/shared-params.ts';
 import type { LogFact } from '../../observation/observation.ts';
 import type { MemberContext, ReachableMember } from '../diagnosis-context.ts';
 import { isRecentLine, pickNewestLine } from './log-analysis.ts';

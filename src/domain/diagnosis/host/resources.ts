@@ -3,7 +3,7 @@
  * the probe did not measure a pool or network, the log stands in, because LXD logs each failed retry.
  */
 import { type Evidence, type Finding, createFinding } from '../../finding/finding.ts';
-import type { UnavailableResource } from '../../finding/finding-params.ts';
+import type { UnavailableResource } from '../../finding/shared-params.ts';
 import type { LogFact, LxdWarning, ResourceFacts } from '../../observation/observation.ts';
 import { type DiagnosisContext, getDaemonAgeMs, type ReachableMember } from '../diagnosis-context.ts';
 import { findDaemonStartTime, pickNewestLine } from '../facts/log-analysis.ts';

@@ -10,7 +10,7 @@ import { hasCephAnswer, OVN_DATABASES, hasOvnAnswer } from '../../cluster/servic
 import { findKnownProblem, type ProblemId } from '../../observation/known-problems.ts';
 import type { OvnServerState, OvnQuorum, CephCheck } from '../../observation/service-facts.ts';
 import { measureCount } from '../../finding/subjects.ts';
-import type { FindingData } from '../../finding/finding-params.ts';
+import type { FindingData } from '../../finding/finding-kinds.ts';
 
 export function serviceRules(context: DiagnosisContext): readonly Finding[] {
   return [...checkCeph(context), ...checkOvn(context), ...checkCompanions(context)];

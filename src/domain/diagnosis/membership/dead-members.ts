@@ -5,7 +5,7 @@
  */
 import { memberNames, type MemberName } from '../../common/ids.ts';
 import type { Evidence, Finding } from '../../finding/finding.ts';
-import type { DeadHostState } from '../../finding/finding-params.ts';
+import type { DeadHostState } from '../../finding/kinds/dead-members.ts';
 import { type DeadDeclaration, isListening, type Reachability } from '../../observation/observation.ts';
 import { isDisabled } from '../daemon/daemon.ts';
 import { isStandalone, type DiagnosisContext, type MemberContext, type ReachableMember } from '../diagnosis-context.ts';

@@ -1,5 +1,5 @@
 /** Rules that compare the instances that run on each host with the cluster's records. */
-import type { FindingKind } from '../../finding/finding-kinds.ts';
+import type { FindingKind, FindingData } from '../../finding/finding-kinds.ts';
 import {
   groupCopies,
   readPlacement,
@@ -11,7 +11,6 @@ import { listLiving } from '../../cluster/history.ts';
 import { isStandalone, type DiagnosisContext, type ReachableMember } from '../diagnosis-context.ts';
 import { createFinding, risksSecondCopy, type Finding, type FindingSubject } from '../../finding/finding.ts';
 import { memberNames, type MemberName } from '../../common/ids.ts';
-import type { FindingData } from '../../finding/finding-params.ts';
 import { isDown, isOnline } from '../../cluster/liveness.ts';
 import { findSilenceMs } from '../../cluster/freshness.ts';
 import { toSingleLine } from '../../common/truncate.ts';

@@ -5,7 +5,7 @@
  * The configuration is compared with the table only if the cluster agrees with itself about that table.
  */
 import { type Evidence, type Finding, createFinding } from '../../finding/finding.ts';
-import type { InventoryMismatch, UnconfiguredMember } from '../../finding/finding-params.ts';
+import type { InventoryMismatch, UnconfiguredMember } from '../../finding/kinds/inventory.ts';
 import type { DeadDeclaration, MemberRow } from '../../observation/observation.ts';
 import { listForeignMembers, listRemovedMembers } from './cluster-identity.ts';
 import { listConflictingReads } from '../facts/nodes-table.ts';

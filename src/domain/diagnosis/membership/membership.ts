@@ -4,7 +4,7 @@
  */
 import { type Finding, createFinding } from '../../finding/finding.ts';
 import { findSilenceMs, findHealing, isPending } from '../../cluster/freshness.ts';
-import type { BuildDifference } from '../../finding/finding-params.ts';
+import type { BuildDifference } from '../../finding/shared-params.ts';
 import { findBuildDifference } from '../daemon/circumstances.ts';
 import {
   findFormerAddress,

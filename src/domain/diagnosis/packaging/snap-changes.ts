@@ -4,7 +4,7 @@
  */
 import { type Evidence, type Finding, createFinding } from '../../finding/finding.ts';
 import type { MemberFacts, SnapChange } from '../../observation/observation.ts';
-import type { FindingData } from '../../finding/finding-params.ts';
+import type { FindingData } from '../../finding/finding-kinds.ts';
 import { type ReachableMember, type DiagnosisContext } from '../diagnosis-context.ts';
 import { getMemberTime } from '../../cluster/freshness.ts';
 import { snapEvidence } from '../rule-helpers.ts';

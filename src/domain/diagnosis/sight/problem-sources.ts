@@ -13,7 +13,7 @@ import { groupCopies, readPlacement, type Placement } from '../../cluster/instan
 import { findOwnOperations } from '../../cluster/operations.ts';
 import { isOngoing } from '../daemon/history.ts';
 import { getCephUse, isOvnUninstalled, hasCephAnswer, OVN_DATABASES, hasOvnAnswer } from '../../cluster/services.ts';
-import { isFindingKind, type FindingKind } from '../../finding/finding-kinds.ts';
+import { isFindingKind, type FindingKind, getProblemTraits } from '../../finding/finding-kinds.ts';
 import { CHECK_DEFINITIONS } from '../check-evidence.ts';
 import { getClusterView } from '../cluster-view.ts';
 import { listStaleEntries } from '../health.ts';
@@ -28,7 +28,6 @@ import {
 import type { MemberFacts } from '../../observation/observation.ts';
 import type { Diagnosis } from '../types.ts';
 import type { KnownProblem, ProblemEnd } from '../../observation/known-problems.ts';
-import { getProblemTraits } from '../../finding/problem-traits.ts';
 import { findExcusedService } from './load-excuse.ts';
 import { hasRootCause } from '../rule-helpers.ts';
 

@@ -5,7 +5,8 @@
  * Invariant: a pool that was asked works only if a reading has answered, and `listPoolGaps` names whatever else could not be read.
  */
 import { toSingleLine } from '../../common/truncate.ts';
-import type { PoolFailure, PoolUsers, ThinPoolName } from '../../finding/storage-findings.ts';
+import type { PoolFailure } from '../../finding/kinds/storage.ts';
+import type { PoolUsers, ThinPoolName } from '../../finding/shared-params.ts';
 import type { MemberFacts } from '../../observation/observation.ts';
 import type { LocalPool } from '../../observation/storage-facts.ts';
 import { findPoolError } from './pool-errors.ts';

@@ -4,7 +4,7 @@ import { groupBy } from '../../common/group-by.ts';
 import { memberNames } from '../../common/ids.ts';
 import { toSingleLine } from '../../common/truncate.ts';
 import { createFinding, type Evidence, type Finding } from '../../finding/finding.ts';
-import type { PoolFailure } from '../../finding/storage-findings.ts';
+import type { PoolFailure } from '../../finding/kinds/storage.ts';
 import { LOCAL_DRIVERS } from '../../observation/daemon-rules.ts';
 import type { MemberFacts } from '../../observation/observation.ts';
 import type { LocalPool } from '../../observation/storage-facts.ts';

@@ -4,7 +4,7 @@
  */
 import { toSingleLine } from '../../common/truncate.ts';
 import { createFinding, type Finding } from '../../finding/finding.ts';
-import type { LowSpace, LowThinPool } from '../../finding/storage-findings.ts';
+import type { LowSpace, LowThinPool } from '../../finding/kinds/disks.ts';
 import { getDaemonRules } from '../../observation/daemon-rules.ts';
 import type { MemberFacts } from '../../observation/observation.ts';
 import { getPackaging } from '../../observation/packaging.ts';

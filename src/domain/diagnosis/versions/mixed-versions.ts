@@ -5,8 +5,8 @@
  * only within an architecture, because snapd numbers them per architecture.
  */
 import { type Evidence, type Finding, createFinding } from '../../finding/finding.ts';
-import type { FindingData } from '../../finding/finding-params.ts';
-import type { BuildGroup as BuildGroupParams } from '../../finding/version-findings.ts';
+import type { FindingData } from '../../finding/finding-kinds.ts';
+import type { BuildGroup as BuildGroupParams } from '../../finding/kinds/mixed-versions.ts';
 import { areEquivalentBuilds } from '../../observation/package-version.ts';
 import { findTrack } from '../../observation/release.ts';
 import { isSkewFailure, findNewestLine, getWaitReason, WAITING_FOR_VERSIONS } from '../facts/log-analysis.ts';

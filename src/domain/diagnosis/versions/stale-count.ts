@@ -5,7 +5,7 @@
  * every member, so one unreachable member rules it out.
  */
 import { type Evidence, type Finding, createFinding } from '../../finding/finding.ts';
-import type { InstalledBuild } from '../../finding/version-findings.ts';
+import type { InstalledBuild } from '../../finding/shared-params.ts';
 import { isWrapperError } from '../facts/log-analysis.ts';
 import { findCurrentFatal, type DiagnosisContext } from '../diagnosis-context.ts';
 import {

@@ -1,11 +1,12 @@
 /** The steps for members that Lockstep cannot reach, log in to or read completely. */
 import { type MemberName, memberNames } from '../../../domain/common/ids.ts';
+import { suggestsRecovery } from '../../../domain/finding/finding.ts';
 import { buildNextCommand } from '../../../domain/remediation/next-command.ts';
-import type { EssentialPart, FindingData } from '../../../domain/finding/finding-params.ts';
+import type { EssentialPart } from '../../../domain/finding/kinds/probe.ts';
+import type { FindingData } from '../../../domain/finding/finding-kinds.ts';
 import { buildRequest } from '../../../domain/plan/operations/requests.ts';
 import type { MemberCommand } from '../../../domain/remediation/shell-command.ts';
 import type { PlannerContext } from '../../../procedures/shared/planner-context.ts';
-import { suggestsRecovery } from '../explaining-findings.ts';
 import {
   buildPart,
   draftManual,

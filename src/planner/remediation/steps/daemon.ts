@@ -1,15 +1,16 @@
 /** The steps for a daemon that is stopped, hung or fails to start. */
+import { suggestsRecovery } from '../../../domain/finding/finding.ts';
 import { inflect, formatReported, listTruncated } from '../../../text/grammar.ts';
 import { assertNever } from '../../../domain/common/assert-never.ts';
 import { type MemberName, memberNames } from '../../../domain/common/ids.ts';
-import type { FailureLine, FindingData } from '../../../domain/finding/finding-params.ts';
+import type { FailureLine } from '../../../domain/finding/shared-params.ts';
+import type { FindingData } from '../../../domain/finding/finding-kinds.ts';
 import { buildRequest } from '../../../domain/plan/operations/requests.ts';
 import type { Inspection } from '../../../domain/remediation/shell-command.ts';
 import { runOn } from '../../../procedures/shared/manual-commands.ts';
 import { inPhase, type PlannerContext } from '../../../procedures/shared/planner-context.ts';
 import { findGeneralBlockers } from '../../../procedures/upgrade/guards.ts';
 import { findRecommendedStrategy } from '../../select-strategy.ts';
-import { suggestsRecovery } from '../explaining-findings.ts';
 import { draftRecovery } from '../recovery-steps.ts';
 import {
   buildPart,

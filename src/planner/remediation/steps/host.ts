@@ -2,7 +2,8 @@
 import { formatLockPath } from '../../../text/shell-commands.ts';
 import type { MemberName } from '../../../domain/common/ids.ts';
 import { buildNextCommand } from '../../../domain/remediation/next-command.ts';
-import type { FindingData, ResourceFailure, UnavailableResource } from '../../../domain/finding/finding-params.ts';
+import type { FindingData } from '../../../domain/finding/finding-kinds.ts';
+import type { ResourceFailure, UnavailableResource } from '../../../domain/finding/shared-params.ts';
 import type { Inspection } from '../../../domain/remediation/shell-command.ts';
 import { listForeignLocks } from '../../../procedures/shared/guard-members.ts';
 import type { PlannerContext } from '../../../procedures/shared/planner-context.ts';

@@ -2,7 +2,8 @@
 import { formatInstances, formatProcessName } from '../../../text/stop-gate.ts';
 import { type MemberName, memberNames } from '../../../domain/common/ids.ts';
 import { buildNextCommand } from '../../../domain/remediation/next-command.ts';
-import type { FindingData, MisplacedCopy } from '../../../domain/finding/finding-params.ts';
+import type { FindingData } from '../../../domain/finding/finding-kinds.ts';
+import type { MisplacedCopy } from '../../../domain/finding/kinds/instances.ts';
 import type { ManualStep } from '../../../domain/remediation/shell-command.ts';
 import { runOn } from '../../../procedures/shared/manual-commands.ts';
 import { inflect, listAll, listTruncated } from '../../../text/grammar.ts';

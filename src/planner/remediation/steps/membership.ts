@@ -2,7 +2,7 @@
 import { buildNextCommand } from '../../../domain/remediation/next-command.ts';
 import { assertNever } from '../../../domain/common/assert-never.ts';
 import { MEMBER_NAME_PATTERN, type MemberName, memberNames, requireMemberName } from '../../../domain/common/ids.ts';
-import type { FindingData } from '../../../domain/finding/finding-params.ts';
+import type { FindingData } from '../../../domain/finding/finding-kinds.ts';
 import { buildRequest } from '../../../domain/plan/operations/requests.ts';
 import type { MemberFence } from '../../../domain/cluster/fence.ts';
 import type { ManualStep } from '../../../domain/remediation/shell-command.ts';

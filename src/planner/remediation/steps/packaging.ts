@@ -1,7 +1,7 @@
 /** The steps for snapd's changes, holds and channels, and for apt's packages. */
 import { type MemberName, memberNames } from '../../../domain/common/ids.ts';
 import { buildNextCommand } from '../../../domain/remediation/next-command.ts';
-import type { FindingData } from '../../../domain/finding/finding-params.ts';
+import type { FindingData } from '../../../domain/finding/finding-kinds.ts';
 import { buildRequest } from '../../../domain/plan/operations/requests.ts';
 import { runOn } from '../../../procedures/shared/manual-commands.ts';
 import type { PlannerContext } from '../../../procedures/shared/planner-context.ts';

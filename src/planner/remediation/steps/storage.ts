@@ -1,14 +1,16 @@
 /** The steps for local storage. The storage lab follows each of them, and then writes in a container. */
 import { assertNever } from '../../../domain/common/assert-never.ts';
 import type { MemberName } from '../../../domain/common/ids.ts';
-import type { FindingData } from '../../../domain/finding/finding-params.ts';
+import type { FindingData } from '../../../domain/finding/finding-kinds.ts';
 import type {
   ManualStep,
   MemberCommand,
   ShellCommand,
   StorageToolCommand,
 } from '../../../domain/remediation/shell-command.ts';
-import type { FailedPool, LowThinPool, PoolFailure, ThinPoolName } from '../../../domain/finding/storage-findings.ts';
+import type { FailedPool, PoolFailure } from '../../../domain/finding/kinds/storage.ts';
+import type { LowThinPool } from '../../../domain/finding/kinds/disks.ts';
+import type { ThinPoolName } from '../../../domain/finding/shared-params.ts';
 import { runOn } from '../../../procedures/shared/manual-commands.ts';
 import type { PlannerContext } from '../../../procedures/shared/planner-context.ts';
 import { formatReported, inflect, listTruncated } from '../../../text/grammar.ts';

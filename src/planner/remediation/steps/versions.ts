@@ -1,5 +1,5 @@
 /** The steps for version skew. */
-import type { FindingData } from '../../../domain/finding/finding-params.ts';
+import type { FindingData } from '../../../domain/finding/finding-kinds.ts';
 import { listRowsAhead, type PlannerContext } from '../../../procedures/shared/planner-context.ts';
 import { listTruncated } from '../../../text/grammar.ts';
 import { memberNames } from '../../../domain/common/ids.ts';

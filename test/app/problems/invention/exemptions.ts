@@ -1,5 +1,5 @@
 /** The silences that are a fault of the cluster, and what Lockstep may therefore conclude from them. */
-import type { FindingData } from '../../../../src/domain/finding/finding-params.ts';
+import type { FindingData } from '../../../../src/domain/finding/finding-kinds.ts';
 import type { Plan } from '../../../../src/domain/plan/plan.ts';
 import type { BlindScene } from './cases.ts';
 

@@ -1,7 +1,6 @@
 /** Compares what Lockstep concludes with and without sight, and lists what the silence does not justify. */
 import { isDeepStrictEqual } from 'node:util';
-import { getFindingTraits } from '../../../../src/domain/finding/finding-kinds.ts';
-import type { FindingData } from '../../../../src/domain/finding/finding-params.ts';
+import { getFindingTraits, type FindingData } from '../../../../src/domain/finding/finding-kinds.ts';
 import type { StopAssessment, StopBlocker } from '../../../../src/domain/maintenance/stop-results.ts';
 import type { Plan } from '../../../../src/domain/plan/plan.ts';
 import type { UnmetCondition } from '../../../../src/domain/verification/index.ts';

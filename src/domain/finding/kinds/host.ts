@@ -1,0 +1,42 @@
+/** The kinds of findings about a host's clock, cluster address, LXCFS and due reboots. */
+import type { MemberName } from '../../common/ids.ts';
+import type { KindTable } from '../kind-definition.ts';
+import { DAEMON_FAULT, FAULT, RISK } from '../problem-traits.ts';
+import type { NoParams } from '../shared-params.ts';
+
+export interface HostParams {
+  'clock-skew':
+    | {
+        /** Whether the clocks are skewed relative to the other members (`members`) or to Lockstep's host (`here`). */
+        readonly of: 'members' | 'here';
+        readonly offsets: readonly { readonly member: MemberName; readonly offsetMs: number }[];
+        /** Whether a member rejects the others' certificates because of its clock. */
+        readonly isCutOff: boolean;
+      }
+    | { readonly of: 'logged' };
+  /** `address` is the member's cluster address. Untrusted member output. */
+  'address-missing': { readonly of: 'missing' | 'unresolved'; readonly address: string };
+  'lxcfs-dead': NoParams;
+  /** `kernels` wait to be booted, and `isFlagged` is about `/var/run/reboot-required`. With neither, snapd is waiting. */
+  'reboot-due': { readonly kernels?: readonly string[]; readonly isFlagged?: boolean };
+}
+
+export const HOST_KINDS: KindTable<HostParams> = {
+  'clock-skew': {
+    check: 'host',
+    role: 'advisory',
+    startHazard: null,
+    refusal: 'clock-skew',
+    problem: RISK,
+  },
+  'address-missing': {
+    check: 'host',
+    role: 'root-cause',
+    startHazard: { on: 'own', refusal: 'strategy-not-available' },
+    blocksVersionChange: true,
+    unhealthy: true,
+    problem: FAULT,
+  },
+  'lxcfs-dead': { check: null, role: 'trouble', startHazard: null, problem: DAEMON_FAULT },
+  'reboot-due': { check: 'snap', role: 'advisory', startHazard: null, problem: RISK },
+};
