@@ -9,8 +9,8 @@ import { getFindingTraits } from '../finding/finding-kinds.ts';
 import { type Finding, createFinding } from '../finding/finding.ts';
 import { connectivityRules } from './access/connectivity.ts';
 import { checkCrashes, checkRecurringErrors } from './daemon/history.ts';
-import { contradictionRules } from './database/contradictions.ts';
-import { daemonRules } from './daemon/daemon.ts';
+import { checkDatabaseUnresponsive, checkOutdatedName } from './database/contradictions.ts';
+import { daemonRules, checkOtherFailures } from './daemon/daemon.ts';
 import { checkRebootDue } from './host/reboot-need.ts';
 import { serviceRules } from './host/services.ts';
 import { deadMemberRules, narrowToSurvivors } from './membership/dead-members.ts';
@@ -21,7 +21,7 @@ import {
   type DiagnosisContext,
   buildDiagnosisContext,
 } from './diagnosis-context.ts';
-import { hostRules } from './host/host.ts';
+import { checkClockSkew, checkDiskSpace, checkReadOnlyDisk, checkOwnAddress, checkLxcfs } from './host/host.ts';
 import { incompleteRules } from './access/incomplete-probe.ts';
 import { inventoryRules } from './membership/inventory.ts';
 import { evaluateChecks } from './ladder.ts';
@@ -32,20 +32,26 @@ import { poolRules } from './storage/pools.ts';
 import { spaceRules } from './storage/space.ts';
 import { checkZfsModule } from './storage/zfs-module.ts';
 import { programRules } from './access/member-program.ts';
-import { membershipRules } from './membership/membership.ts';
+import {
+  checkLxdMissing,
+  checkNotSnap,
+  checkNotClustered,
+  checkEvacuated,
+  checkPending,
+} from './membership/membership.ts';
 import { unfinishedWorkRules } from './membership/unfinished-work.ts';
 import { mixedVersionRules } from './versions/mixed-versions.ts';
 import { certificateRules } from './database/certificates.ts';
 import { checkRemoved, checkSplit } from './membership/cluster-identity.ts';
 import { failingReleaseRules } from './daemon/failing-release.ts';
 import { isolationRules } from './database/isolation.ts';
-import { resourceRules } from './host/resources.ts';
+import { checkUnloadedPools, resourceRules } from './host/resources.ts';
 import { stuckDaemonRules } from './daemon/stuck-daemon.ts';
 import { heartbeatRules, quorumRules } from './database/quorum.ts';
 import { binaryEvidence, getInstalledBuild, rowEvidence } from './rule-helpers.ts';
 import { schemaRules } from './versions/schema.ts';
 import { snapChangeRules } from './packaging/snap-changes.ts';
-import { snapRules } from './packaging/snap.ts';
+import { channelRules, checkBrokenSnap, autoRefreshRules } from './packaging/snap.ts';
 import { staleCountRules } from './versions/stale-count.ts';
 import type { ClusterObservation } from '../observation/observation.ts';
 import type { ReleaseTable } from '../observation/release.ts';
@@ -65,12 +71,14 @@ import { checkLostCeph, listUncheckedSources, findUnexplainedStops } from './sig
 
 export type { Diagnosis } from './types.ts';
 
-type Rule = (context: DiagnosisContext) => readonly Finding[];
+/** `earlier` are the findings of the rules before it, which may already explain a symptom. */
+type Rule = (context: DiagnosisContext, earlier: readonly Finding[]) => readonly Finding[];
 
 function ifCountsMatter(rule: Rule): Rule {
-  return (context) => (context.pkg.comparesExtensionCount ? rule(context) : []);
+  return (context, earlier) => (context.pkg.comparesExtensionCount ? rule(context, earlier) : []);
 }
 
+/** A rule sees the findings of those before it, and findings of one kind keep this order. */
 const RULES: readonly Rule[] = [
   ifCountsMatter(staleCountRules),
   mixedVersionRules,
@@ -80,16 +88,23 @@ const RULES: readonly Rule[] = [
   checkRemoved,
   inventoryRules,
   certificateRules,
-  membershipRules,
+  checkLxdMissing,
+  checkNotSnap,
+  checkNotClustered,
+  checkEvacuated,
+  checkPending,
   unfinishedWorkRules,
   spaceRules,
   connectivityRules,
   programRules,
   quorumRules,
-  contradictionRules,
+  checkDatabaseUnresponsive,
+  checkOutdatedName,
   daemonRules,
+  checkOtherFailures,
   stuckDaemonRules,
   failingReleaseRules,
+  checkUnloadedPools,
   resourceRules,
   poolRules,
   checkZfsModule,
@@ -97,9 +112,15 @@ const RULES: readonly Rule[] = [
   lockRules,
   snapChangeRules,
   checkRebootDue,
-  snapRules,
+  channelRules,
+  checkBrokenSnap,
+  autoRefreshRules,
   packageRules,
-  hostRules,
+  checkClockSkew,
+  checkDiskSpace,
+  checkReadOnlyDisk,
+  checkOwnAddress,
+  checkLxcfs,
   healingRules,
   checkCrashes,
   serviceRules,
@@ -148,7 +169,8 @@ function addDuplicatesOnReturned(
 
 /** The rules for symptoms run last, and only for the members whose state no earlier finding explains. */
 function collectFindings(context: DiagnosisContext, split: readonly Finding[]): readonly Finding[] {
-  const findings = [...split, ...RULES.flatMap((rule) => rule(context))];
+  const findings = [...split];
+  for (const rule of RULES) findings.push(...rule(context, findings));
   findings.push(...partitionRules(context, getCutOffMembers(findings.filter(isCauseOfBrokenLinks))));
   findings.push(...isolationRules(context, getCutOffMembers(findings)));
   findings.push(...heartbeatRules(context, getCutOffMembers(findings)));

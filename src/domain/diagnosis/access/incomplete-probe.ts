@@ -6,9 +6,7 @@ import { isOverdue } from '../sight/load-excuse.ts';
 import type { Evidence, Finding, Severity } from '../../finding/finding.ts';
 import type { EssentialPart } from '../../finding/kinds/probe.ts';
 import type { FindingData } from '../../finding/finding-kinds.ts';
-import { isDatabaseUnresponsive } from '../database/contradictions.ts';
 import { fatalEvidence, lacksUnits } from '../daemon/daemon.ts';
-import { lacksQuorum } from '../database/quorum.ts';
 import { listConflictingReads } from '../facts/nodes-table.ts';
 import { isStandalone, type DiagnosisContext, type MemberContext, type ReachableMember } from '../diagnosis-context.ts';
 import { apiEvidence, binaryEvidence, rowEvidence, sshEvidence, reportIfAny, partEvidence } from '../rule-helpers.ts';
@@ -18,13 +16,13 @@ import { isLive } from '../../cluster/freshness.ts';
 import { getOutageSeverity } from '../versions/version-skew.ts';
 import { isStarved, isUnprivileged } from '../../cluster/host-state.ts';
 
-export function incompleteRules(context: DiagnosisContext): readonly Finding[] {
+export function incompleteRules(context: DiagnosisContext, earlier: readonly Finding[]): readonly Finding[] {
   return [
     ...checkGarbledOutput(context),
     ...checkBusyMembers(context),
     ...checkSlowHosts(context),
     ...checkMissingParts(context),
-    ...checkNodesTableRead(context),
+    ...checkNodesTableRead(context, earlier),
     ...checkConflictingReads(context),
     ...checkUnknownVersion(context),
   ];
@@ -84,11 +82,12 @@ function checkMissingParts(context: DiagnosisContext): readonly Finding[] {
 /**
  * Reports that the nodes table could not be read at all, or only from a dump on disk even though a member is online.
  */
-function checkNodesTableRead(context: DiagnosisContext): readonly Finding[] {
+function checkNodesTableRead(context: DiagnosisContext, earlier: readonly Finding[]): readonly Finding[] {
   const clustered = listFullyProbed(context).filter((node) => !isStandalone(node));
   if (isLive(context.rows)) return [];
   const online = clustered.filter(isReady);
-  if (lacksQuorum(context) || isDatabaseUnresponsive(context)) return [];
+  // Either finding already explains why the table cannot be read live.
+  if (earlier.some(({ kind }) => kind === 'quorum-lost' || kind === 'database-silent')) return [];
   if (context.rows !== null && online.length === 0) return [];
   const affected = online.length > 0 ? online : clustered;
   return reportIncomplete(

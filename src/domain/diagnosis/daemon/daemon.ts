@@ -47,7 +47,6 @@ export function daemonRules(context: DiagnosisContext): readonly Finding[] {
     ...checkDisabledAtBoot(context),
     ...checkDisabled(context),
     ...checkUnitsMissing(context),
-    ...checkOtherFailures(context),
   ];
 }
 
@@ -307,7 +306,7 @@ function hasDamagedFiles(
   return worksElsewhere && ENGINE_DAMAGE.test(line.text) && !NOT_DAMAGE.test(line.text);
 }
 
-function checkOtherFailures(context: DiagnosisContext): readonly Finding[] {
+export function checkOtherFailures(context: DiagnosisContext): readonly Finding[] {
   const failed = context.reached.flatMap((node) => {
     const line = findCurrentFatal(node);
     // On a read-only file system, the error is only that of the daemon's first write.

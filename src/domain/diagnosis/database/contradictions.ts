@@ -7,25 +7,19 @@ import type { Finding } from '../../finding/finding.ts';
 import type { LogFact } from '../../observation/observation.ts';
 import { isRecentLine, pickNewestLine } from '../facts/log-analysis.ts';
 import { isDiskFull } from '../host/host.ts';
-import { lacksQuorum } from './quorum.ts';
 import { hasJustStarted, type ReachableMember, type DiagnosisContext } from '../diagnosis-context.ts';
 import { ownRowEvidence, getErrorText, apiEvidence, logEvidence, reportIfAny, partEvidence } from '../rule-helpers.ts';
 import { isReady } from '../../cluster/liveness.ts';
 import { getMemberTime, isLive } from '../../cluster/freshness.ts';
 
-export function contradictionRules(context: DiagnosisContext): readonly Finding[] {
-  return [...checkDatabaseUnresponsive(context), ...checkOutdatedName(context)];
-}
-
-/** Returns whether all clustered members that run are online but none of them could query the global database. */
-export function isDatabaseUnresponsive(context: DiagnosisContext): boolean {
-  return listMembersWithoutDatabase(context).length > 0;
-}
-
-function listMembersWithoutDatabase(context: DiagnosisContext): readonly ReachableMember[] {
+/** Returns the clustered members that run, if all of them are online but none could query the global database. */
+function listMembersWithoutDatabase(
+  context: DiagnosisContext,
+  earlier: readonly Finding[],
+): readonly ReachableMember[] {
   const { rows, reached } = context;
   // Without quorum no query can succeed, and `quorum-lost` already reports that.
-  if (isLive(rows) || lacksQuorum(context)) return [];
+  if (isLive(rows) || earlier.some(({ kind }) => kind === 'quorum-lost')) return [];
   const clustered = reached.filter((node) => node.facts.clustered !== false && !isOutOfService(node));
   // While some members are starting or failing to start, a single timed-out database query proves nothing. A later
   // probe will decide.
@@ -49,8 +43,8 @@ export function isDiskError({ text }: LogFact): boolean {
   return DISK_ERROR.test(text);
 }
 
-function checkDatabaseUnresponsive(context: DiagnosisContext): readonly Finding[] {
-  const affected = listMembersWithoutDatabase(context);
+export function checkDatabaseUnresponsive(context: DiagnosisContext, earlier: readonly Finding[]): readonly Finding[] {
+  const affected = listMembersWithoutDatabase(context, earlier);
   const lines = affected.flatMap((node) => {
     const line = findRecentDatabaseError(node);
     return line === null ? [] : [{ member: node.member, line }];
@@ -102,7 +96,7 @@ export function usesOldName({ rows }: DiagnosisContext, node: ReachableMember): 
   return api !== null && api.serverName !== null && api.serverName !== node.member && ownRow?.name === node.member;
 }
 
-function checkOutdatedName(context: DiagnosisContext): readonly Finding[] {
+export function checkOutdatedName(context: DiagnosisContext): readonly Finding[] {
   const affected = context.reached.filter((node) => usesOldName(context, node));
   return reportIfAny(affected, {
     kind: 'name-outdated',

@@ -30,11 +30,6 @@ import { isRunning, isReady, lacksDatabase } from '../../cluster/liveness.ts';
 import { getMemberTime, isLive } from '../../cluster/freshness.ts';
 import { memberNames } from '../../common/ids.ts';
 
-/** Returns whether quorum is lost, which already explains why the nodes table cannot be read live. */
-export function lacksQuorum(context: DiagnosisContext): boolean {
-  return quorumRules(context).length > 0;
-}
-
 interface Voters {
   readonly total: number;
   readonly needed: number;

@@ -30,16 +30,6 @@ const DISK_CRITICAL_BYTES = 8 * 1024 * 1024;
 /** dqlite creates a few files for every segment and snapshot. */
 const MIN_FREE_INODES = 16;
 
-export function hostRules(context: DiagnosisContext): readonly Finding[] {
-  return [
-    ...checkClockSkew(context),
-    ...checkDiskSpace(context),
-    ...checkReadOnlyDisk(context),
-    ...checkOwnAddress(context),
-    ...checkLxcfs(context),
-  ];
-}
-
 interface MemberWithOffset extends ReachableMember {
   readonly offsetMs: number;
 }
@@ -48,7 +38,7 @@ interface MemberWithOffset extends ReachableMember {
  * Compares the members' clocks with each other first, because LXD's heartbeats depend on that, and then with Lockstep's
  * clock.
  */
-function checkClockSkew(context: DiagnosisContext): readonly Finding[] {
+export function checkClockSkew(context: DiagnosisContext): readonly Finding[] {
   const measured = context.reached.flatMap((node) =>
     node.facts.clockOffsetMs === null ? [] : [{ ...node, offsetMs: node.facts.clockOffsetMs }],
   );
@@ -127,7 +117,7 @@ export function isDiskLow({ facts: { disk } }: ReachableMember): boolean {
   return disk !== null && (disk.freeBytes < getNeededBytes(disk) || lacksInodes(disk));
 }
 
-function checkDiskSpace(context: DiagnosisContext): readonly Finding[] {
+export function checkDiskSpace(context: DiagnosisContext): readonly Finding[] {
   const affected = context.reached.flatMap((node) => {
     const { disk } = node.facts;
     return disk !== null && isDiskLow(node) ? [{ ...node, disk, needed: getNeededBytes(disk) }] : [];
@@ -153,7 +143,7 @@ function checkDiskSpace(context: DiagnosisContext): readonly Finding[] {
   });
 }
 
-function checkReadOnlyDisk(context: DiagnosisContext): readonly Finding[] {
+export function checkReadOnlyDisk(context: DiagnosisContext): readonly Finding[] {
   const affected = context.reached.filter(({ facts }) => facts.isDiskReadOnly === true);
   return reportIfAny(affected, {
     kind: 'disk-read-only',
@@ -167,7 +157,7 @@ function checkReadOnlyDisk(context: DiagnosisContext): readonly Finding[] {
 }
 
 /** A member whose address is translated by NAT does not have it either, but its heartbeats show that it works. */
-function checkOwnAddress(context: DiagnosisContext): readonly Finding[] {
+export function checkOwnAddress(context: DiagnosisContext): readonly Finding[] {
   const suspects = context.reached.filter((node) => !hasLiveRead(node) || findSilenceMs(node) !== null);
   return suspects.flatMap((node) => {
     const address = toSingleLine(node.facts.clusterAddress ?? '');
@@ -212,7 +202,7 @@ function findAddressError(node: ReachableMember): LogFact | null {
 }
 
 /** Reports members that have running instances but no LXCFS process, which running containers need. */
-function checkLxcfs(context: DiagnosisContext): readonly Finding[] {
+export function checkLxcfs(context: DiagnosisContext): readonly Finding[] {
   const affected = context.reached.flatMap((node) => {
     const { install, lxcfsPid, instances } = node.facts;
     // Instances and LXCFS come from the same read of the process table, so if instances were found, a null LXCFS pid

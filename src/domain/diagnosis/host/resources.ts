@@ -19,7 +19,12 @@ import { listPoolUsers } from '../storage/pool-state.ts';
 import { listFailedPools } from '../storage/pools.ts';
 
 export function resourceRules(context: DiagnosisContext): readonly Finding[] {
-  return [...checkResources(context, POOLS), ...checkResources(context, NETWORKS), ...checkWarnings(context)];
+  return [...checkResources(context, NETWORKS), ...checkWarnings(context)];
+}
+
+/** Reports the pools that the daemon itself lists as unavailable. */
+export function checkUnloadedPools(context: DiagnosisContext): readonly Finding[] {
+  return checkResources(context, POOLS);
 }
 
 const POOLS = { kind: 'pool-unavailable', fact: 'pools', pattern: 'pool_unavailable' } as const;

@@ -25,17 +25,7 @@ import { listLiving } from '../../cluster/history.ts';
 import { memberNames } from '../../common/ids.ts';
 import { toSingleLine } from '../../common/truncate.ts';
 
-export function membershipRules(context: DiagnosisContext): readonly Finding[] {
-  return [
-    ...checkLxdMissing(context),
-    ...checkNotSnap(context),
-    ...checkNotClustered(context),
-    ...checkEvacuated(context),
-    ...checkPending(context),
-  ];
-}
-
-function checkLxdMissing(context: DiagnosisContext): readonly Finding[] {
+export function checkLxdMissing(context: DiagnosisContext): readonly Finding[] {
   const affected = context.reached.filter((node) => node.facts.install === 'absent');
   return reportIfAny(affected, {
     kind: 'lxd-missing',
@@ -45,7 +35,7 @@ function checkLxdMissing(context: DiagnosisContext): readonly Finding[] {
   });
 }
 
-function checkNotSnap(context: DiagnosisContext): readonly Finding[] {
+export function checkNotSnap(context: DiagnosisContext): readonly Finding[] {
   const affected = context.reached.filter((node) => node.facts.install === 'not-a-snap');
   return reportIfAny(affected, {
     kind: 'not-a-snap',
@@ -55,7 +45,7 @@ function checkNotSnap(context: DiagnosisContext): readonly Finding[] {
   });
 }
 
-function checkNotClustered(context: DiagnosisContext): readonly Finding[] {
+export function checkNotClustered(context: DiagnosisContext): readonly Finding[] {
   const reinstalled = context.reached.filter((node) => findFormerAddress(context, node) !== null);
   const outside = context.reached.filter((node) => hasNotJoined(context, node) && !reinstalled.includes(node));
   return [...reinstalled.map((node) => reportReinstalled(context, node)), ...reportNotJoined(context, outside)];
@@ -129,7 +119,7 @@ function reportNotJoined(context: DiagnosisContext, affected: readonly Reachable
  * not show these members as blocked, so their problems would otherwise stay hidden. A dump on disk may have been written
  * during an evacuation that ended long ago.
  */
-function checkEvacuated(context: DiagnosisContext): readonly Finding[] {
+export function checkEvacuated(context: DiagnosisContext): readonly Finding[] {
   const unfinished = memberNames(context.reached.filter((node) => findAbandonedStatus(context, node) !== null));
   const affected = listLiving(context.members).filter(
     ({ member, liveRow }) => liveRow?.state === 'evacuated' && !unfinished.includes(member),
@@ -175,7 +165,7 @@ const MAX_JOIN_MS = 10 * 60_000;
 const MAX_STANDALONE_JOIN_MS = 60_000;
 
 /** The leader sends no heartbeats to a pending member, so its row keeps the time at which it was created. */
-function checkPending(context: DiagnosisContext): readonly Finding[] {
+export function checkPending(context: DiagnosisContext): readonly Finding[] {
   const rows = (context.rows?.rows ?? []).filter(isPending);
   if (rows.length === 0) return [];
   const affected = context.members.filter((node) => isPending(node.row));

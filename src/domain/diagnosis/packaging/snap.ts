@@ -15,15 +15,13 @@ import { toSingleLine } from '../../common/truncate.ts';
 import { memberNames } from '../../common/ids.ts';
 import { isReady } from '../../cluster/liveness.ts';
 
-export function snapRules(context: DiagnosisContext): readonly Finding[] {
+export function channelRules(context: DiagnosisContext): readonly Finding[] {
   const differing = checkChannelsDiffer(context);
-  return [
-    ...(differing.length > 0 ? differing : checkChannelMismatch(context)),
-    ...checkBrokenSnap(context),
-    ...checkRefreshNotHeld(context),
-    ...checkHoldExpiring(context),
-    ...checkSnapStoreBlocked(context),
-  ];
+  return differing.length > 0 ? differing : checkChannelMismatch(context);
+}
+
+export function autoRefreshRules(context: DiagnosisContext): readonly Finding[] {
+  return [...checkRefreshNotHeld(context), ...checkHoldExpiring(context), ...checkSnapStoreBlocked(context)];
 }
 
 /**
@@ -201,7 +199,7 @@ function checkHoldExpiring(context: DiagnosisContext): readonly Finding[] {
 }
 
 /** Reports members on which snapd cannot read the installed revision, usually because the snap file is not mounted. */
-function checkBrokenSnap(context: DiagnosisContext): readonly Finding[] {
+export function checkBrokenSnap(context: DiagnosisContext): readonly Finding[] {
   const affected = context.reached.filter(({ facts }) => facts.snap?.broken === true);
   if (affected.length === 0) return [];
   const revision = affected[0]?.facts.snap?.revision ?? '';
