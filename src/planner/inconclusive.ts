@@ -4,7 +4,7 @@
  * inconclusive probe never permits a change.
  */
 import type { RefusalCode } from '../domain/finding/refusal-codes.ts';
-import { APPLICATION_ERRORS } from '../domain/diagnosis/facts/dial-errors.ts';
+import { APPLICATION_ERRORS } from '../domain/diagnosis/shared/dial-errors.ts';
 import { isWrapperError, findNewestFatal, WAITING_FOR_LEADER } from '../domain/diagnosis/facts/log-analysis.ts';
 import type { Diagnosis } from '../domain/diagnosis/types.ts';
 import type { Finding } from '../domain/finding/finding.ts';

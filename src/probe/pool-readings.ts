@@ -1,6 +1,6 @@
 /** Decides which probes measure a member's storage pools, and carries the last measurement over to the others. */
-import { assessPool } from '../domain/diagnosis/storage/pool-state.ts';
-import { isLow, listFileSystems } from '../domain/diagnosis/storage/space.ts';
+import { assessPool } from '../domain/diagnosis/shared/pool-state.ts';
+import { isLow, listFileSystems } from '../domain/diagnosis/shared/disk-space.ts';
 import type { MemberFacts, MemberObservation } from '../domain/observation/observation.ts';
 import type { LocalPool } from '../domain/observation/storage-facts.ts';
 

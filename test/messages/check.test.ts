@@ -1,6 +1,6 @@
 /** The messages of `check` that no golden file covers. */
 import { expect, test } from 'vitest';
-import type { VersionCheckReason } from '../../src/domain/diagnosis/versions/version-check-reasons.ts';
+import type { VersionCheckReason } from '../../src/domain/diagnosis/version-change/version-check-reasons.ts';
 import { formatCheckReason } from '../../src/messages/check-reasons.ts';
 import { SNAP_LXD } from '../../src/domain/observation/packaging.ts';
 

@@ -3,7 +3,7 @@
  * binary.
  */
 import { expect, test } from 'vitest';
-import { checkVersionChange } from '../../src/domain/diagnosis/versions/check-version-change.ts';
+import { checkVersionChange } from '../../src/domain/diagnosis/version-change/check-version-change.ts';
 import { listLtsSeriesBetween, findTrack } from '../../src/domain/observation/release.ts';
 import { diagnose } from '../../src/planner/triage.ts';
 import { releaseTable as releases } from '../../src/lxd/data/index.ts';

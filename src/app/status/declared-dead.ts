@@ -6,7 +6,7 @@
 import * as z from 'zod';
 import { type ClusterName, requireRunId } from '../../domain/common/ids.ts';
 import { parseJson } from '../../domain/common/json.ts';
-import { reviewDeclarations } from '../../domain/diagnosis/facts/dead-declarations.ts';
+import { reviewDeclarations } from '../../domain/diagnosis/shared/dead-declarations.ts';
 import type { ClusterObservation, DeadDeclaration } from '../../domain/observation/observation.ts';
 import { listDeadMembers } from '../../domain/plan/plan.ts';
 import { isEnded, type Run } from '../../domain/run/run.ts';

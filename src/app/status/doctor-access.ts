@@ -1,5 +1,5 @@
 /** The `doctor` checks of Lockstep's access to a member: SSH, root, `lockstep-member` and the member's policy. */
-import { hasHarmfulProbe } from '../../domain/diagnosis/access/member-program.ts';
+import { hasHarmfulProbe } from '../../domain/diagnosis/shared/probe-harm.ts';
 import type {
   FailedReach,
   MemberFacts,

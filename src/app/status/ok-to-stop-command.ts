@@ -1,7 +1,7 @@
 /** Implements `ok-to-stop`: asks the stop gate about one member and shows its answer. Read-only. */
 import { okToStopData, okToStopMessage } from '../../chat/views/ok-to-stop.ts';
 import { requireMemberName } from '../../domain/common/ids.ts';
-import { needsReboot } from '../../domain/diagnosis/host/reboot-need.ts';
+import { needsReboot } from '../../domain/diagnosis/shared/reboot-need.ts';
 import { assessStop, findMaintenanceFacts, type StopGateInput } from '../../domain/maintenance/stop-gate.ts';
 import { requireCluster } from '../context/cluster-lookup.ts';
 import type { CommandContext } from '../context/command-context.ts';

@@ -4,7 +4,10 @@
  */
 import { checkMessage } from '../../chat/views/answers.ts';
 import type { CheckData } from '../../json/data.ts';
-import { checkVersionChange, type VersionCheckResult } from '../../domain/diagnosis/versions/check-version-change.ts';
+import {
+  checkVersionChange,
+  type VersionCheckResult,
+} from '../../domain/diagnosis/version-change/check-version-change.ts';
 import { findChannelHead, parseChannel } from '../../domain/observation/channel.ts';
 import { compareBuildVersions } from '../../domain/observation/package-version.ts';
 import { parseReleaseVersion } from '../../domain/observation/release.ts';

@@ -43,7 +43,7 @@ import type { ActiveRun } from '../../domain/plan/actions.ts';
 import { formatRunName, formatActiveRun } from '../../messages/actions.ts';
 import { getUrgency } from '../../domain/finding/checks.ts';
 import { getPackaging, type Packaging } from '../../domain/observation/packaging.ts';
-import { findUnexplainedStops } from '../../domain/diagnosis/sight/unread-sources.ts';
+import { findUnexplainedStops } from '../../domain/diagnosis/shared/unread-sources.ts';
 import { listAccepted } from '../../domain/problems/acceptance.ts';
 import { ACCEPTANCE_TEXT } from '../../messages/acceptance.ts';
 

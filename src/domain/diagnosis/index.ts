@@ -3,71 +3,56 @@
  * Each group of rules has its own file in this folder. This module runs them and evaluates the ladder of checks.
  * It reports `in-step` (healthy) only if every check passed on every member and there is nothing else to report.
  */
-import type { CheckId } from '../finding/check-ids.ts';
-import { getFindingCheck, listAffectedChecks, sortByCause, isNote } from '../finding/checks.ts';
-import { getFindingTraits } from '../finding/finding-kinds.ts';
-import { type Finding, createFinding } from '../finding/finding.ts';
-import { connectivityRules } from './access/connectivity.ts';
-import { checkCrashes, checkRecurringErrors } from './daemon/history.ts';
-import { checkDatabaseUnresponsive, checkOutdatedName } from './database/contradictions.ts';
-import { daemonRules, checkOtherFailures } from './daemon/daemon.ts';
-import { checkRebootDue } from './host/reboot-need.ts';
-import { serviceRules } from './host/services.ts';
-import { deadMemberRules, narrowToSurvivors } from './membership/dead-members.ts';
-import { deadRowRules } from './versions/dead-row.ts';
-import {
-  getDiagnosisContext,
-  type MemberContext,
-  type DiagnosisContext,
-  buildDiagnosisContext,
-} from './diagnosis-context.ts';
-import { checkClockSkew, checkDiskSpace, checkReadOnlyDisk, checkOwnAddress, checkLxcfs } from './host/host.ts';
-import { incompleteRules } from './access/incomplete-probe.ts';
-import { inventoryRules } from './membership/inventory.ts';
-import { evaluateChecks } from './ladder.ts';
-import { latentSkewRules } from './versions/latent-skew.ts';
-import { leftoverRules } from './host/leftovers.ts';
-import { lockRules } from './host/lock-files.ts';
-import { poolRules } from './storage/pools.ts';
-import { spaceRules } from './storage/space.ts';
-import { checkZfsModule } from './storage/zfs-module.ts';
-import { programRules } from './access/member-program.ts';
-import {
-  checkLxdMissing,
-  checkNotSnap,
-  checkNotClustered,
-  checkEvacuated,
-  checkPending,
-} from './membership/membership.ts';
-import { unfinishedWorkRules } from './membership/unfinished-work.ts';
-import { mixedVersionRules } from './versions/mixed-versions.ts';
-import { certificateRules } from './database/certificates.ts';
-import { checkRemoved, checkSplit } from './membership/cluster-identity.ts';
-import { failingReleaseRules } from './daemon/failing-release.ts';
-import { isolationRules } from './database/isolation.ts';
-import { checkUnloadedPools, resourceRules } from './host/resources.ts';
-import { stuckDaemonRules } from './daemon/stuck-daemon.ts';
-import { heartbeatRules, quorumRules } from './database/quorum.ts';
-import { binaryEvidence, getInstalledBuild, rowEvidence } from './rule-helpers.ts';
-import { schemaRules } from './versions/schema.ts';
-import { snapChangeRules } from './packaging/snap-changes.ts';
-import { channelRules, checkBrokenSnap, autoRefreshRules } from './packaging/snap.ts';
-import { staleCountRules } from './versions/stale-count.ts';
-import type { ClusterObservation } from '../observation/observation.ts';
-import type { ReleaseTable } from '../observation/release.ts';
-import type { Diagnosis, MemberAssessment, UncheckedSource } from './types.ts';
-import { checkUnexplainedOffline } from './daemon/unexplained.ts';
-import { healingRules } from './host/healing.ts';
-import { checkSlowDatabase } from './database/slow-database.ts';
-import { instanceRules } from './membership/instances.ts';
-import { packageRules } from './packaging/packages.ts';
-import { storePackaging } from '../observation/packaging.ts';
-import { findPartition } from './cluster-view.ts';
-import { partitionRules } from './database/partitions.ts';
 import { lacksDatabase, servesDatabase } from '../cluster/liveness.ts';
 import { memberNames } from '../common/ids.ts';
-import { isBlockedBySkew } from './versions/version-skew.ts';
-import { checkLostCeph, listUncheckedSources, findUnexplainedStops } from './sight/unread-sources.ts';
+import type { CheckId } from '../finding/check-ids.ts';
+import { getFindingCheck, isNote, listAffectedChecks, sortByCause } from '../finding/checks.ts';
+import { getFindingTraits } from '../finding/finding-kinds.ts';
+import type { Finding } from '../finding/finding.ts';
+import type { ClusterObservation } from '../observation/observation.ts';
+import { storePackaging } from '../observation/packaging.ts';
+import type { ReleaseTable } from '../observation/release.ts';
+import { findPartition } from './shared/cluster-view.ts';
+import { checkUnexplainedOffline } from './unexplained.ts';
+import {
+  buildDiagnosisContext,
+  type DiagnosisContext,
+  getDiagnosisContext,
+  type MemberContext,
+} from './diagnosis-context.ts';
+import { evaluateChecks } from './ladder.ts';
+import { connectivityRules, programRules } from './rules/access.ts';
+import { certificateRules } from './rules/certificates.ts';
+import { checkCrashes, checkRecurringErrors } from './rules/crashes.ts';
+import { checkBrokenSnap, daemonRules } from './rules/daemon.ts';
+import { checkDatabaseUnresponsive, checkSlowDatabase, isolationRules } from './rules/database.ts';
+import { deadMemberRules } from './rules/dead-members.ts';
+import { checkDiskSpace, checkReadOnlyDisk, spaceRules } from './rules/disks.ts';
+import { checkEvacuated, healingRules, unfinishedWorkRules } from './rules/evacuation.ts';
+import { stuckDaemonRules } from './rules/hangs.ts';
+import { checkClockSkew, checkLxcfs, checkOwnAddress, checkRebootDue } from './rules/host.ts';
+import { checkLxdMissing, checkNotSnap, packageRules } from './rules/installation.ts';
+import { instanceRules } from './rules/instances.ts';
+import { checkOutdatedName, inventoryRules } from './rules/inventory.ts';
+import { latentSkewRules } from './rules/latent-skew.ts';
+import { leftoverRules, lockRules } from './rules/leftovers.ts';
+import { partitionRules } from './rules/links.ts';
+import { checkNotClustered, checkPending, checkRemoved, checkSplit } from './rules/membership.ts';
+import { mixedVersionRules } from './rules/mixed-versions.ts';
+import { checkLostCeph, incompleteRules, reportHealthy } from './rules/probe.ts';
+import { heartbeatRules, quorumRules } from './rules/quorum.ts';
+import { resourceRules } from './rules/resources.ts';
+import { schemaRules } from './rules/schema.ts';
+import { serviceRules } from './rules/services.ts';
+import { snapChangeRules } from './rules/snap-changes.ts';
+import { autoRefreshRules, channelRules } from './rules/snap-updates.ts';
+import { deadRowRules, staleCountRules } from './rules/stale-count.ts';
+import { checkOtherFailures, failingReleaseRules } from './rules/start-failures.ts';
+import { checkUnloadedPools, checkZfsModule, poolRules } from './rules/storage.ts';
+import { narrowToSurvivors } from './shared/survivors.ts';
+import { listUncheckedSources } from './shared/unread-sources.ts';
+import { isBlockedBySkew } from './shared/version-skew.ts';
+import type { Diagnosis, MemberAssessment } from './types.ts';
 
 export type { Diagnosis } from './types.ts';
 
@@ -233,33 +218,4 @@ function toAssessment(node: MemberContext): MemberAssessment {
     ...(heartbeat?.isLate === true && { isSilent: true }),
     ...(lacksDatabase(node) && { lacksDatabase: true }),
   };
-}
-
-function reportHealthy(context: DiagnosisContext, unchecked: readonly UncheckedSource[]): Finding {
-  const [first] = context.members;
-  if (first === undefined) return reportNoMembers();
-  const stopped = findUnexplainedStops(unchecked);
-  return createFinding(
-    // No rule found a difference, so the first member's build represents all members.
-    {
-      kind: 'in-step',
-      members: memberNames(context.members),
-      says: { runs: getInstalledBuild(first), ...(stopped && { stopped }) },
-    },
-    {
-      severity: 'info',
-      evidence: [...context.members.map(binaryEvidence), ...rowEvidence(context)],
-    },
-  );
-}
-
-/**
- * Handles a cluster without members. A validated configuration cannot produce one, but the diagnosis must always return
- * a finding.
- */
-function reportNoMembers(): Finding {
-  return createFinding(
-    { kind: 'probe-incomplete', members: [], says: { of: 'nobody' } },
-    { severity: 'warning', evidence: [] },
-  );
 }

@@ -8,9 +8,9 @@ import { CHECK_IDS, type CheckId } from '../finding/check-ids.ts';
 import { type CheckResult, type MemberChecks, getFindingCheck, listAffectedChecks } from '../finding/checks.ts';
 import { getFindingTraits } from '../finding/finding-kinds.ts';
 import type { Finding } from '../finding/finding.ts';
-import { CHECK_DEFINITIONS } from './check-evidence.ts';
+import { CHECK_DEFINITIONS } from './shared/check-evidence.ts';
 import type { DiagnosisContext } from './diagnosis-context.ts';
-import { reportIfAny, partEvidence } from './rule-helpers.ts';
+import { reportIfAny, partEvidence } from './shared/rule-helpers.ts';
 import { isLive } from '../cluster/freshness.ts';
 
 interface Cell {

@@ -9,7 +9,7 @@ import type { Finding } from '../finding/finding.ts';
 import type { KnownProblem } from '../observation/known-problems.ts';
 import type { DaemonPhase, MemberRow, NodesTable } from '../observation/observation.ts';
 import type { HasPackaging } from '../observation/packaging.ts';
-import type { PoolGap } from './storage/pool-state.ts';
+import type { PoolGap } from './shared/pool-state.ts';
 
 /**
  * The source of an installed binary's API extension count, most reliable first: measured in the binary, reported by its

@@ -4,7 +4,7 @@
  * Invariant: while the incident is unresolved, every recorded probe advances this together with the cluster's record. A
  * problem ends here only when the cluster's record says so.
  */
-import type { ProblemKind } from '../diagnosis/sight/problem-sources.ts';
+import type { ProblemKind } from '../diagnosis/problem-sources.ts';
 import { getProblemTraits } from '../finding/finding-kinds.ts';
 import { toProblemKey, type AffectedInstance, type ProblemId } from '../observation/known-problems.ts';
 import type { ClusterObservation } from '../observation/observation.ts';

@@ -10,9 +10,9 @@ import { findClusterVoters, listLiving } from '../cluster/history.ts';
 import { isOnline, isReady } from '../cluster/liveness.ts';
 import { countMajority, findLeaderName, isRaftEntryOf, isVoter } from '../cluster/raft.ts';
 import { type MemberName, memberNames } from '../common/ids.ts';
-import { type ClusterView, getClusterView, listConnected } from '../diagnosis/cluster-view.ts';
+import { type ClusterView, getClusterView, listConnected } from '../diagnosis/shared/cluster-view.ts';
 import type { DiagnosisContext, MemberContext, ReachableMember } from '../diagnosis/diagnosis-context.ts';
-import { isDiskFull } from '../diagnosis/host/host.ts';
+import { isDiskFull } from '../diagnosis/shared/disk-space.ts';
 import type { LinkEnds } from './stop-results.ts';
 import type { RaftNode } from '../observation/observation.ts';
 

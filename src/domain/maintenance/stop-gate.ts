@@ -6,7 +6,7 @@ import { memberNames, type MemberName } from '../common/ids.ts';
 import { err } from '../common/result.ts';
 import type { DiagnosisContext, MemberContext } from '../diagnosis/diagnosis-context.ts';
 import { checkOwnPools, checkSilentPools, checkZfsAtBoot, noteUnmeasuredPools } from './storage-gate.ts';
-import { listUnusablePools } from '../diagnosis/storage/pools.ts';
+import { listUnusablePools } from '../diagnosis/shared/pools.ts';
 import type { Fate, StopAssessment, StopBlocker, StopCheck, StopNote } from './stop-results.ts';
 import type {
   InstanceRef,
@@ -32,7 +32,7 @@ import {
   type EvacuationContext,
 } from './instance-fate.ts';
 import { hasCurrentHeartbeat, predictStop, type StopForecast } from './predict-stop.ts';
-import { getClusterView, listConnected } from '../diagnosis/cluster-view.ts';
+import { getClusterView, listConnected } from '../diagnosis/shared/cluster-view.ts';
 import { countMajority } from '../cluster/raft.ts';
 import { isDown, isReady, lacksDatabase } from '../cluster/liveness.ts';
 import { findLiveRow, hasLiveRead } from '../cluster/freshness.ts';

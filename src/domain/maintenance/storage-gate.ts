@@ -1,8 +1,8 @@
 /** The stop gate's checks of local storage. */
 import { memberNames, type MemberName } from '../common/ids.ts';
 import type { DiagnosisContext, ReachableMember } from '../diagnosis/diagnosis-context.ts';
-import { listPoolsInState, listUnmeasuredPools } from '../diagnosis/storage/pools.ts';
-import { assessZfsAtBoot } from '../diagnosis/storage/zfs-module.ts';
+import { listPoolsInState, listUnmeasuredPools } from '../diagnosis/shared/pools.ts';
+import { assessZfsAtBoot } from '../diagnosis/shared/zfs-module.ts';
 import type { StopAssessment, StopBlocker, StopNote } from './stop-results.ts';
 import type { MemberInstance } from '../observation/maintenance-facts.ts';
 

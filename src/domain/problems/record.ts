@@ -4,7 +4,7 @@
  */
 import type { MemberName } from '../common/ids.ts';
 import { toProblemKey, type KnownProblems, type KnownProblem } from '../observation/known-problems.ts';
-import type { ProblemKind } from '../diagnosis/sight/problem-sources.ts';
+import type { ProblemKind } from '../diagnosis/problem-sources.ts';
 
 export interface OpenProblem extends KnownProblem<ProblemKind> {
   /** Whether it warrants an incident, because it is critical or keeps a member offline. */

@@ -3,7 +3,7 @@
  * and the acceptances are all derived from this one comparison.
  */
 import type { DiagnosisContext } from '../diagnosis/diagnosis-context.ts';
-import { createEndFinder } from '../diagnosis/sight/problem-sources.ts';
+import { createEndFinder } from '../diagnosis/problem-sources.ts';
 import type { Diagnosis } from '../diagnosis/types.ts';
 import { HOST_DOWN } from '../finding/subjects.ts';
 import { toProblemKey, type KnownProblem, type KnownProblems, type ProblemEnd } from '../observation/known-problems.ts';

@@ -6,7 +6,7 @@ import { listStaleEntries } from '../diagnosis/health.ts';
 import { toProblemKey, type ProblemId, type Acceptance } from '../observation/known-problems.ts';
 import { HOST_DOWN, listSubjects, measureExtent } from '../finding/subjects.ts';
 import type { Finding, Severity } from '../finding/finding.ts';
-import type { ProblemKind } from '../diagnosis/sight/problem-sources.ts';
+import type { ProblemKind } from '../diagnosis/problem-sources.ts';
 import type { MemberAssessment, Diagnosis } from '../diagnosis/types.ts';
 
 export interface Sighting extends ProblemId<ProblemKind> {

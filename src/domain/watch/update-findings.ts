@@ -6,7 +6,7 @@
  * This finding combines a probe with an earlier update check, and is not part of the diagnosis. Only monitoring queries
  * the snap store, and other probes must not appear to clear the finding.
  */
-import { getInstalledBuild } from '../diagnosis/rule-helpers.ts';
+import { getInstalledBuild } from '../diagnosis/shared/rule-helpers.ts';
 import type { Diagnosis, MemberAssessment } from '../diagnosis/types.ts';
 import { type Evidence, type Finding, createFinding } from '../finding/finding.ts';
 import type { UpdateDirection } from '../finding/kinds/snap-updates.ts';

@@ -3,7 +3,7 @@
  * The transitions are in `notice-lifecycle.ts` and `decide.ts`. Times are epoch ms.
  */
 import { type ProblemId, toProblemKey } from '../observation/known-problems.ts';
-import type { ProblemKind } from '../diagnosis/sight/problem-sources.ts';
+import type { ProblemKind } from '../diagnosis/problem-sources.ts';
 
 /** An `alert` warrants an incident. An `offer` is an available update, which is not in the record of problems. */
 export const NOTICE_LEVELS = ['alert', 'warning', 'note', 'offer'] as const;

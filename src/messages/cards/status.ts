@@ -8,7 +8,7 @@ import { formatReported, listAll, plural, inflect, listTruncated } from '../../t
 import type { Packaging } from '../../domain/observation/packaging.ts';
 import { formatPackageKind } from '../../text/packaging.ts';
 import { formatInstanceNames } from '../impact.ts';
-import type { PoolGap } from '../../domain/diagnosis/storage/pool-state.ts';
+import type { PoolGap } from '../../domain/diagnosis/shared/pool-state.ts';
 import type { UncheckedPools, UncheckedSource } from '../../domain/diagnosis/types.ts';
 
 export function formatAvailability(history: AvailabilityHistory): string {

@@ -1,5 +1,5 @@
 /** Messages for findings about data that a probe could not read or interpret. */
-import { LOAD_EXCUSE_MS } from '../../domain/diagnosis/sight/load-excuse.ts';
+import { LOAD_EXCUSE_MS } from '../../domain/diagnosis/shared/load-excuse.ts';
 import { formatDuration } from '../../text/time.ts';
 import { assertNever } from '../../domain/common/assert-never.ts';
 import type { CheckId } from '../../domain/finding/check-ids.ts';

@@ -1,5 +1,5 @@
 /** What applies to every step that takes a daemon down: it waits until its finding has lasted, and states its downtime. */
-import { findFindingAgeMs, hasLasted } from '../../domain/diagnosis/sight/symptom-age.ts';
+import { findFindingAgeMs, hasLasted } from '../../domain/diagnosis/shared/symptom-age.ts';
 import type { Finding } from '../../domain/finding/finding.ts';
 import { listSubjects } from '../../domain/finding/subjects.ts';
 import { losesWrites } from '../../domain/maintenance/predict-stop.ts';

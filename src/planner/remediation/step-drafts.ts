@@ -1,7 +1,7 @@
 /** Builders for remediation steps before they are ordered: an action, its members, one sentence and exact commands. */
 import { isRewritten, listLiving } from '../../domain/cluster/history.ts';
 import { type MemberName, memberNames } from '../../domain/common/ids.ts';
-import { isNewChange } from '../../domain/diagnosis/packaging/snap-changes.ts';
+import { isNewChange } from '../../domain/diagnosis/shared/snap-state.ts';
 import type { RemediationAction } from '../../domain/remediation/remediation-actions.ts';
 import type { FindingKind, FindingData } from '../../domain/finding/finding-kinds.ts';
 import type { Finding } from '../../domain/finding/finding.ts';

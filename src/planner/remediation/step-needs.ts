@@ -1,7 +1,7 @@
 /** What each remediation action needs, how to tell that a need holds in a snapshot, and which actions establish it. */
 import { isReady } from '../../domain/cluster/liveness.ts';
 import { isStandalone } from '../../domain/diagnosis/diagnosis-context.ts';
-import { isClusterOperational } from '../../domain/diagnosis/versions/version-skew.ts';
+import { isClusterOperational } from '../../domain/diagnosis/shared/version-skew.ts';
 import type { MemberName } from '../../domain/common/ids.ts';
 import type { CheckId } from '../../domain/finding/check-ids.ts';
 import type { Need, RemediationAction } from '../../domain/remediation/remediation-actions.ts';

@@ -3,7 +3,7 @@
  * finding's age is unknown, the step states the limit and leaves the decision to the reader.
  */
 import { hasJustStarted } from '../../domain/diagnosis/diagnosis-context.ts';
-import { findFindingAgeMs } from '../../domain/diagnosis/sight/symptom-age.ts';
+import { findFindingAgeMs } from '../../domain/diagnosis/shared/symptom-age.ts';
 import type { Finding } from '../../domain/finding/finding.ts';
 import type { RemediationStep } from '../../domain/remediation/remediation-step.ts';
 import type { PlannerContext } from '../../procedures/shared/planner-context.ts';

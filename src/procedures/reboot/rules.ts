@@ -4,7 +4,7 @@
  * that has failed, keeps the next one from starting.
  */
 import { memberNames, type MemberName, type RunId } from '../../domain/common/ids.ts';
-import { needsReboot } from '../../domain/diagnosis/host/reboot-need.ts';
+import { needsReboot } from '../../domain/diagnosis/shared/reboot-need.ts';
 import { buildNextCommand } from '../../domain/remediation/next-command.ts';
 import { findMaintenanceFacts } from '../../domain/maintenance/stop-gate.ts';
 import type { EvacuationOptions, RebootTypes } from '../../domain/plan/operations/evacuation.ts';

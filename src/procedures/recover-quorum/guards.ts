@@ -11,7 +11,7 @@ import { type Reason, refuseIf, refuseMembersIf } from '../shared/reasons.ts';
 import { findRaftLog, findSource, listLogHolders, listNewest, selectSurvivors } from './survivors.ts';
 import { isDeclaredDead, listLiving, isRewritten } from '../../domain/cluster/history.ts';
 import { findVoters, getAddressHost, selectVoters, isRaftEntryOf, findRaftEntry } from '../../domain/cluster/raft.ts';
-import { selectFence } from '../../domain/diagnosis/facts/fence.ts';
+import { selectFence } from '../../domain/diagnosis/shared/fence.ts';
 import { isErased } from '../../domain/diagnosis/diagnosis-context.ts';
 import { guardStart } from '../shared/start.ts';
 import { servesDatabase } from '../../domain/cluster/liveness.ts';

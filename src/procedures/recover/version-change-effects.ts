@@ -1,5 +1,5 @@
 /** The impact of bringing members to one build, as shown to approvers. */
-import { findFailedRefresh } from '../../domain/diagnosis/packaging/snap-changes.ts';
+import { findFailedRefresh } from '../../domain/diagnosis/shared/snap-state.ts';
 import type { PlanEffects } from '../../domain/plan/effects.ts';
 import { parseReleaseVersion } from '../../domain/observation/release.ts';
 import type {

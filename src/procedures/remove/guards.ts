@@ -7,7 +7,7 @@ import { guardAddresses, guardCertificates, guardHosts } from '../shared/guard-m
 import type { PlannerContext, ReachedMember } from '../shared/planner-context.ts';
 import { type Reason, refuseIf } from '../shared/reasons.ts';
 import { findRemovalFacts, type RemovalSubject } from './subject.ts';
-import { selectFence } from '../../domain/diagnosis/facts/fence.ts';
+import { selectFence } from '../../domain/diagnosis/shared/fence.ts';
 import { isOnline } from '../../domain/cluster/liveness.ts';
 import { guardUnasked } from '../shared/guard-health.ts';
 

@@ -1,6 +1,6 @@
 /** Decides how the certificate is replaced, on which members, and where the pair comes from. */
 import type { MemberName } from '../../domain/common/ids.ts';
-import { listFailedDials } from '../../domain/diagnosis/facts/dial-errors.ts';
+import { listFailedDials } from '../../domain/diagnosis/shared/dial-errors.ts';
 import type { PairOrigin } from '../../domain/plan/operations/certificate-steps.ts';
 import type { RenewalMethod } from '../../domain/plan/operations/certificate.ts';
 import type { OperationRequest } from '../../domain/plan/operations/requests.ts';

@@ -1,8 +1,8 @@
 /** The stop check of every plan. It follows from the plan's steps, so no procedure can leave it out. */
 import { isOnline } from '../../domain/cluster/liveness.ts';
 import { memberNames, type MemberName } from '../../domain/common/ids.ts';
-import { getClusterView } from '../../domain/diagnosis/cluster-view.ts';
-import { hasReachedLeader } from '../../domain/diagnosis/versions/version-skew.ts';
+import { getClusterView } from '../../domain/diagnosis/shared/cluster-view.ts';
+import { hasReachedLeader } from '../../domain/diagnosis/shared/version-skew.ts';
 import type { StepParams } from '../../domain/plan/step-kinds.ts';
 import { getFindingTraits } from '../../domain/finding/finding-kinds.ts';
 import { losesWrites, predictStop, type StopForecast } from '../../domain/maintenance/predict-stop.ts';

@@ -4,7 +4,7 @@ import { findHealing, getLastKnown } from '../../../src/domain/cluster/freshness
 import { isDown, isOnline, isReady, isRunning } from '../../../src/domain/cluster/liveness.ts';
 import { getDiagnosisContext, type DiagnosisContext } from '../../../src/domain/diagnosis/diagnosis-context.ts';
 import { assessImpact } from '../../../src/domain/problems/instances.ts';
-import { getOutageSeverity } from '../../../src/domain/diagnosis/versions/version-skew.ts';
+import { getOutageSeverity } from '../../../src/domain/diagnosis/shared/version-skew.ts';
 import { isMemberDown, listMembers } from '../../../src/domain/listings/members.ts';
 import type { MemberFacts, NodesTable } from '../../../src/domain/observation/observation.ts';
 import { diagnose } from '../../../src/planner/triage.ts';

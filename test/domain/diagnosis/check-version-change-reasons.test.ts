@@ -1,6 +1,6 @@
 /** Tests each reason that the `check` command can give for a version change, and when the reason applies. */
 import { describe, expect, test } from 'vitest';
-import { checkVersionChange } from '../../../src/domain/diagnosis/versions/check-version-change.ts';
+import { checkVersionChange } from '../../../src/domain/diagnosis/version-change/check-version-change.ts';
 import { FINDING_KINDS, type FindingKind } from '../../../src/domain/finding/finding-kinds.ts';
 import type { Finding } from '../../../src/domain/finding/finding.ts';
 import type { BinaryFacts } from '../../../src/domain/observation/observation.ts';

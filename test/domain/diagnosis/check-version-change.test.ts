@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { checkVersionChange } from '../../../src/domain/diagnosis/versions/check-version-change.ts';
+import { checkVersionChange } from '../../../src/domain/diagnosis/version-change/check-version-change.ts';
 import { diagnose } from '../../../src/planner/triage.ts';
 import { formatCheckReason } from '../../../src/messages/check-reasons.ts';
 import type { ObservationSpec } from '../../support/observation/observation-spec.ts';

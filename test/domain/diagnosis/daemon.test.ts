@@ -1,6 +1,6 @@
 /** Tests the findings and evidence for daemons that are down for reasons other than version skew. */
 import { describe, expect, test } from 'vitest';
-import { unitEvidence } from '../../../src/domain/diagnosis/rule-helpers.ts';
+import { unitEvidence } from '../../../src/domain/diagnosis/shared/rule-helpers.ts';
 import { buildDiagnosisContext } from '../../../src/domain/diagnosis/diagnosis-context.ts';
 import type { MemberFacts, UnitFacts } from '../../../src/domain/observation/observation.ts';
 import {

@@ -1,7 +1,7 @@
 /** Members that were declared dead or removed: their findings, the advice, and when a declaration ends. */
 import { describe, expect, test } from 'vitest';
 import { assignHistories } from '../../../src/domain/cluster/history.ts';
-import { reviewDeclarations } from '../../../src/domain/diagnosis/facts/dead-declarations.ts';
+import { reviewDeclarations } from '../../../src/domain/diagnosis/shared/dead-declarations.ts';
 import { assessHealth, listStaleEntries } from '../../../src/domain/diagnosis/health.ts';
 import type { ClusterObservation, RaftNode } from '../../../src/domain/observation/observation.ts';
 import {

@@ -1,7 +1,7 @@
 /** Tests how the API extensions missing from an older build are listed, and where the newer build's list comes from. */
 import { describe, expect, test } from 'vitest';
 import { buildDiagnosisContext } from '../../../src/domain/diagnosis/diagnosis-context.ts';
-import { listMissingExtensions } from '../../../src/domain/diagnosis/versions/version-skew.ts';
+import { listMissingExtensions } from '../../../src/domain/diagnosis/shared/version-skew.ts';
 import type { BinaryFacts, MemberFacts, SnapFacts } from '../../../src/domain/observation/observation.ts';
 import type { Release, ReleaseTable } from '../../../src/domain/observation/release.ts';
 import { buildBinaryFacts } from '../../support/observation/observation-spec.ts';

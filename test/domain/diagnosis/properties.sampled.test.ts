@@ -4,7 +4,7 @@ import { findPerformingCommand } from '../../../src/domain/remediation/remediati
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { STRATEGIES } from '../../../src/domain/common/strategy-names.ts';
-import { checkVersionChange } from '../../../src/domain/diagnosis/versions/check-version-change.ts';
+import { checkVersionChange } from '../../../src/domain/diagnosis/version-change/check-version-change.ts';
 import type { FindingKind } from '../../../src/domain/finding/finding-kinds.ts';
 import { sortByCause } from '../../../src/domain/finding/checks.ts';
 import type { ClusterObservation } from '../../../src/domain/observation/observation.ts';

@@ -1,7 +1,7 @@
 /** Tests when a reboot is due, from the member's files to the finding. */
 import { expect, onTestFinished, test } from 'vitest';
 import { assessHealth } from '../../../src/domain/diagnosis/health.ts';
-import { needsReboot } from '../../../src/domain/diagnosis/host/reboot-need.ts';
+import { needsReboot } from '../../../src/domain/diagnosis/shared/reboot-need.ts';
 import { DAY_MS } from '../../../src/domain/time/units.ts';
 import { diagnose } from '../../../src/planner/triage.ts';
 import { FakeMemberRoot } from '../../support/member/member-root.ts';

@@ -8,7 +8,7 @@ import {
   rowEvidence,
   runningEvidence,
   sshEvidence,
-} from '../../../src/domain/diagnosis/rule-helpers.ts';
+} from '../../../src/domain/diagnosis/shared/rule-helpers.ts';
 import { listTruncated } from '../../../src/text/grammar.ts';
 import { type DiagnosisContext, buildDiagnosisContext } from '../../../src/domain/diagnosis/diagnosis-context.ts';
 import type { MemberFacts, Reachability, SnapFacts } from '../../../src/domain/observation/observation.ts';

@@ -1,6 +1,6 @@
 /** Which of a member's pools are short of space, from the lines that the member sends. */
 import { expect, test } from 'vitest';
-import { spaceRules } from '../../../src/domain/diagnosis/storage/space.ts';
+import { spaceRules } from '../../../src/domain/diagnosis/rules/disks.ts';
 import { parseLocalPools } from '../../../src/lxd/parse/pools.ts';
 import { createPoolReadings } from '../../../src/probe/pool-readings.ts';
 import { toPoolParts } from '../../support/member/storage-recordings.ts';

@@ -1,7 +1,7 @@
 /** The findings and steps for what real pools have answered in the storage lab, and for any part of it that is lost. */
 import { describe, expect, test } from 'vitest';
 import { assessHealth } from '../../../src/domain/diagnosis/health.ts';
-import { listPoolsInState, listUnusablePools } from '../../../src/domain/diagnosis/storage/pools.ts';
+import { listPoolsInState, listUnusablePools } from '../../../src/domain/diagnosis/shared/pools.ts';
 import { parseFreeSpace } from '../../../src/lxd/parse/files.ts';
 import { parseLocalPools } from '../../../src/lxd/parse/pools.ts';
 import { formatUnchecked } from '../../../src/messages/cards/status.ts';

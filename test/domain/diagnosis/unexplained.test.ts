@@ -1,7 +1,7 @@
 /** Tests the fallback findings for members that are down and that no other diagnosis rule explains. */
 import { describe, expect, test } from 'vitest';
 import { buildDiagnosisContext } from '../../../src/domain/diagnosis/diagnosis-context.ts';
-import { checkUnexplainedOffline } from '../../../src/domain/diagnosis/daemon/unexplained.ts';
+import { checkUnexplainedOffline } from '../../../src/domain/diagnosis/unexplained.ts';
 import { withOwnStep } from '../../support/decisions/diagnosis.ts';
 import type { ObservationSpec } from '../../support/observation/observation-spec.ts';
 import { logLine, buildObservation, threeMemberSpecs } from '../../support/observation/observation.ts';

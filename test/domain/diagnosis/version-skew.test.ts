@@ -14,7 +14,7 @@ import {
   listMeasuredMembers,
   listRowsAbove,
   hasNewerSchema,
-} from '../../../src/domain/diagnosis/versions/version-skew.ts';
+} from '../../../src/domain/diagnosis/shared/version-skew.ts';
 import type { MemberFacts } from '../../../src/domain/observation/observation.ts';
 import { buildBinaryFacts, type ObservationSpec } from '../../support/observation/observation-spec.ts';
 import { buildObservation, threeMemberSpecs, UNREACHABLE } from '../../support/observation/observation.ts';

@@ -10,7 +10,7 @@ import {
   type VersionTarget,
   type VersionTargetResult,
   resolveVersionTarget,
-} from '../../../src/domain/diagnosis/versions/version-target.ts';
+} from '../../../src/domain/diagnosis/version-change/version-target.ts';
 import type { BinaryFacts, SnapFacts } from '../../../src/domain/observation/observation.ts';
 import { listInstalledSeries, type ReleaseTable } from '../../../src/domain/observation/release.ts';
 import { buildBinaryFacts, type MemberSpec, type ObservationSpec } from '../../support/observation/observation-spec.ts';

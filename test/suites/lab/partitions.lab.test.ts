@@ -1,7 +1,7 @@
 /**
  * Partitions of real members, judged by database writes. `npm run partitions` plays any seed.
  *
- * @covers src/domain/diagnosis/cluster-view.ts src/domain/diagnosis/database src/domain/maintenance/predict-stop.ts
+ * @covers src/domain/diagnosis/shared/cluster-view.ts src/domain/diagnosis/database src/domain/maintenance/predict-stop.ts
  * @covers src/lxd/member/probe/connectivity.sh src/planner/remediation/disruptive-steps.ts
  */
 import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest';

@@ -7,7 +7,7 @@ import { richTextToString } from '../../../src/domain/common/rich-text.ts';
 import {
   checkVersionChange,
   type VersionCheckResult,
-} from '../../../src/domain/diagnosis/versions/check-version-change.ts';
+} from '../../../src/domain/diagnosis/version-change/check-version-change.ts';
 import type { Finding } from '../../../src/domain/finding/finding.ts';
 import {
   type Advice,

@@ -5,7 +5,7 @@ import { listBlockers } from '../offer-operations.ts';
 import { runOn } from '../../../procedures/shared/manual-commands.ts';
 import { lowercaseFirst, listTruncated } from '../../../text/grammar.ts';
 import { listSlowHosts } from '../../../domain/diagnosis/health.ts';
-import { selectFence } from '../../../domain/diagnosis/facts/fence.ts';
+import { selectFence } from '../../../domain/diagnosis/shared/fence.ts';
 import { buildNextCommand } from '../../../domain/remediation/next-command.ts';
 import { isDeclaredDead } from '../../../domain/cluster/history.ts';
 import { findLeaderName } from '../../../domain/cluster/raft.ts';

@@ -21,11 +21,11 @@ import {
   type StepRules,
   type Subject,
 } from '../step-drafts.ts';
-import { isOrdinaryChange } from '../../../domain/diagnosis/membership/inventory.ts';
-import { isDisabled } from '../../../domain/diagnosis/daemon/daemon.ts';
+import { isOrdinaryChange } from '../../../domain/diagnosis/shared/cluster-identity.ts';
+import { isDisabled } from '../../../domain/diagnosis/shared/daemon-state.ts';
 import { isStandalone } from '../../../domain/diagnosis/diagnosis-context.ts';
-import { listFences } from '../../../domain/diagnosis/facts/fence.ts';
-import { isClusterOperational } from '../../../domain/diagnosis/versions/version-skew.ts';
+import { listFences } from '../../../domain/diagnosis/shared/fence.ts';
+import { isClusterOperational } from '../../../domain/diagnosis/shared/version-skew.ts';
 import { findHostLife } from '../../../domain/maintenance/signs-of-life.ts';
 import { formatRecordedAddresses } from './host.ts';
 

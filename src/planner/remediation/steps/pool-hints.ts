@@ -1,5 +1,5 @@
 /** What to check about a storage pool that the daemon cannot use, whether it is online or fails to start. */
-import { findPoolError, type PoolError } from '../../../domain/diagnosis/storage/pool-errors.ts';
+import { findPoolError, type PoolError } from '../../../domain/diagnosis/shared/pool-errors.ts';
 import type { UnavailableResource } from '../../../domain/finding/shared-params.ts';
 import { quoteOutput } from '../../../text/grammar.ts';
 import type { Hint } from './host.ts';

@@ -5,7 +5,7 @@
 import { isLive } from '../../../domain/cluster/freshness.ts';
 import { isDeclaredDead } from '../../../domain/cluster/history.ts';
 import { type MemberName, memberNames } from '../../../domain/common/ids.ts';
-import { findCompatibleRelease } from '../../../domain/diagnosis/versions/version-target.ts';
+import { findCompatibleRelease } from '../../../domain/diagnosis/version-change/version-target.ts';
 import type { FindingKind } from '../../../domain/finding/finding-kinds.ts';
 import type { ManualStep } from '../../../domain/remediation/shell-command.ts';
 import { runOn } from '../../../procedures/shared/manual-commands.ts';

@@ -1,0 +1,187 @@
+/** The rules for a host's clock, cluster address, LXCFS and due reboots. */
+import {
+  findSilenceMs,
+  getClockSpreadMs,
+  getMemberTime,
+  hasLiveRead,
+  MAX_CLOCK_SKEW_MS,
+} from '../../cluster/freshness.ts';
+import { usesLxcfs } from '../../cluster/instances.ts';
+import { memberNames } from '../../common/ids.ts';
+import { toSingleLine } from '../../common/truncate.ts';
+import { createFinding, type Finding } from '../../finding/finding.ts';
+import type { HostParams } from '../../finding/kinds/host.ts';
+import { normalizeAddress } from '../../observation/cluster-address.ts';
+import { isSupported, type LogFact } from '../../observation/observation.ts';
+import { DAY_MS } from '../../time/units.ts';
+import { getClusterView } from '../shared/cluster-view.ts';
+import type { DiagnosisContext, ReachableMember } from '../diagnosis-context.ts';
+import { listFailedDials } from '../shared/dial-errors.ts';
+import { findPendingKernel } from '../facts/kernels.ts';
+import { findDaemonStartTime, findNewestLine, isRecentLine, pickNewestLine } from '../facts/log-analysis.ts';
+import { apiEvidence, hostEvidence, logEvidence, reportIfAny } from '../shared/rule-helpers.ts';
+import { listWaitingChanges, needsReboot } from '../shared/reboot-need.ts';
+import { changeEvidence } from '../shared/snap-state.ts';
+import { acrossMembers, has, INSTALLATION, onMember, PROCESSES, type SourceTable } from '../shared/sources.ts';
+import { getOutageSeverity } from '../shared/version-skew.ts';
+import { assessZfsAtBoot } from '../shared/zfs-module.ts';
+
+interface MemberWithOffset extends ReachableMember {
+  readonly offsetMs: number;
+}
+
+/**
+ * Compares the members' clocks with each other first, because LXD's heartbeats depend on that, and then with Lockstep's
+ * clock.
+ */
+export function checkClockSkew(context: DiagnosisContext): readonly Finding[] {
+  const measured = context.reached.flatMap((node) =>
+    node.facts.clockOffsetMs === null ? [] : [{ ...node, offsetMs: node.facts.clockOffsetMs }],
+  );
+  const skewedFromPeers = findClockOutliers(measured);
+  if (skewedFromPeers.length > 0) return [reportClockSkew(context, skewedFromPeers, measured, 'members')];
+  const skewedFromLockstep = measured.filter((node) => Math.abs(node.offsetMs) > MAX_CLOCK_SKEW_MS);
+  if (skewedFromLockstep.length > 0) return [reportClockSkew(context, skewedFromLockstep, measured, 'here')];
+  return checkLoggedClockSkew(context);
+}
+
+/**
+ * Returns the members whose clock offset is further than `MAX_CLOCK_SKEW_MS` from the median, or all members if there
+ * is no clear median.
+ */
+function findClockOutliers(measured: readonly MemberWithOffset[]): readonly MemberWithOffset[] {
+  if (getClockSpreadMs(measured) <= MAX_CLOCK_SKEW_MS) return [];
+  const offsets = measured.map((node) => node.offsetMs).toSorted((a, b) => a - b);
+  const median = offsets[Math.floor((offsets.length - 1) / 2)] ?? 0;
+  const far = measured.filter((node) => Math.abs(node.offsetMs - median) > MAX_CLOCK_SKEW_MS);
+  return measured.length === 2 || far.length === 0 ? measured : far;
+}
+
+function reportClockSkew(
+  context: DiagnosisContext,
+  affected: readonly MemberWithOffset[],
+  all: readonly MemberWithOffset[],
+  reference: 'members' | 'here',
+): Finding {
+  const offsets = affected.map(({ member, offsetMs }) => ({ member, offsetMs }));
+  const rejecting = getClusterView(context).brokenLinks.filter(({ trouble }) => trouble === 'expired');
+  // Only a clock that is off by days falls outside the validity period of a certificate that is valid now.
+  const cutOff = affected.filter(
+    ({ member, offsetMs }) => Math.abs(offsetMs) > DAY_MS && rejecting.some(({ from }) => from.member === member),
+  );
+  return createFinding(
+    {
+      kind: 'clock-skew',
+      members: memberNames(affected),
+      says: { of: reference, offsets, isCutOff: cutOff.length > 0 },
+    },
+    {
+      severity: cutOff.length > 0 ? 'critical' : 'warning',
+      ...(cutOff.length > 0 ? { covers: memberNames(cutOff) } : {}),
+      evidence: all.map((node) => hostEvidence(node, { shows: 'clock', offsetMs: node.offsetMs })),
+    },
+  );
+}
+
+/** Reports clock skew that LXD has logged on members whose clock offset the probe could not measure. */
+function checkLoggedClockSkew(context: DiagnosisContext): readonly Finding[] {
+  const affected = context.reached.flatMap((node) => {
+    const line = node.facts.clockOffsetMs === null ? findNewestLine(node.facts, ['time_skew']) : null;
+    return line === null ? [] : [{ ...node, line }];
+  });
+  return reportIfAny(affected, {
+    kind: 'clock-skew',
+    says: { of: 'logged' },
+    severity: 'warning',
+    evidence: affected.map(({ member, line }) => logEvidence(member, line)),
+  });
+}
+
+/** A member whose address is translated by NAT does not have it either, but its heartbeats show that it works. */
+export function checkOwnAddress(context: DiagnosisContext): readonly Finding[] {
+  const suspects = context.reached.filter((node) => !hasLiveRead(node) || findSilenceMs(node) !== null);
+  return suspects.flatMap((node) => {
+    const address = toSingleLine(node.facts.clusterAddress ?? '');
+    const measured = node.facts.connectivity?.ownAddress ?? 'unknown';
+    const line = measured === 'unknown' ? findAddressError(node) : null;
+    const state = line === null ? measured : line.text.includes('lookup ') ? 'unresolved' : 'missing';
+    if (state !== 'missing' && state !== 'unresolved') return [];
+    return createFinding(
+      { kind: 'address-missing', members: [node.member], says: { of: state, address } },
+      {
+        severity: getOutageSeverity(context),
+        evidence: [
+          line === null
+            ? apiEvidence(node, { shows: 'address-state', address, state })
+            : logEvidence(node.member, line),
+        ],
+      },
+    );
+  });
+}
+
+/** Returns a current log line in which a running daemon fails to listen on or connect to its own cluster address. */
+function findAddressError(node: ReachableMember): LogFact | null {
+  const { facts, phase, observation } = node;
+  if (facts.clusterAddress === null || (phase !== 'waiting' && phase !== 'serving')) return null;
+  const since = (findDaemonStartTime(facts) ?? 0) - 999;
+  const bind = facts.log.filter(
+    (line) =>
+      line.pattern === 'bind_failed' &&
+      normalizeAddress(line.captures[0] ?? '') === facts.clusterAddress &&
+      /cannot assign requested address/.test(line.text) &&
+      (line.at ?? since) >= since &&
+      isRecentLine(line, getMemberTime(observation)),
+  );
+  const dials = listFailedDials(node).filter(
+    ({ server, line }) =>
+      server === facts.clusterAddress && /no route to host|network is unreachable|lookup /.test(line.text),
+  );
+  // If no name resolves, the fault is in name resolution as such, which the connection errors report.
+  const isOnlyOwnName = listFailedDials(node).filter(({ line }) => line.text.includes('lookup ')).length <= 1;
+  return pickNewestLine(bind) ?? (isOnlyOwnName ? (dials[0]?.line ?? null) : null);
+}
+
+/** Reports members that have running instances but no LXCFS process, which running containers need. */
+export function checkLxcfs(context: DiagnosisContext): readonly Finding[] {
+  const affected = context.reached.flatMap((node) => {
+    const { install, lxcfsPid, instances } = node.facts;
+    // Instances and LXCFS come from the same read of the process table, so if instances were found, a null LXCFS pid
+    // means that it is not running.
+    const count = instances?.running.filter(usesLxcfs).length ?? 0;
+    return isSupported(install) && lxcfsPid === null && count > 0 ? [{ ...node, count }] : [];
+  });
+  return reportIfAny(affected, {
+    kind: 'lxcfs-dead',
+    says: {},
+    severity: 'warning',
+    evidence: affected.map((node) => apiEvidence(node, { shows: 'no-lxcfs', instances: node.count })),
+  });
+}
+
+/** A host that would lose its ZFS pools has a finding of its own instead. */
+export function checkRebootDue({ reached }: DiagnosisContext): readonly Finding[] {
+  const affected = reached.filter(
+    ({ observation }) => needsReboot(observation) === true && assessZfsAtBoot(observation).kind !== 'missing',
+  );
+  const kernels = affected.flatMap(({ observation }) => findPendingKernel(observation)?.version ?? []);
+  const isFlagged = affected.some(({ facts }) => facts.isRebootRequired === true);
+  return reportIfAny(affected, {
+    kind: 'reboot-due',
+    says: { kernels: [...new Set(kernels)], isFlagged },
+    severity: 'info',
+    evidence: affected.flatMap((node) => [
+      ...(node.facts.kernels === undefined
+        ? []
+        : [hostEvidence(node, { shows: 'kernel', running: node.facts.kernels.running })]),
+      ...listWaitingChanges(node.observation).map((change) => changeEvidence(node, change)),
+    ]),
+  });
+}
+
+export const HOST_SOURCES: SourceTable<HostParams> = {
+  'clock-skew': acrossMembers(has('clockOffsetMs')),
+  'address-missing': onMember((node) => node.facts.connectivity?.ownAddress === 'present' || hasLiveRead(node)),
+  'lxcfs-dead': PROCESSES,
+  'reboot-due': INSTALLATION,
+};
