@@ -1,5 +1,5 @@
 /** Formats the evidence lines of a finding: what the probe read, and from which source. */
-import { formatLockHolders } from './lock-holders.ts';
+import { formatLockHolders } from '../text/lock-holders.ts';
 import type { Evidence } from '../domain/finding/finding.ts';
 import type { EvidenceParams, EvidenceParamsByKind } from '../domain/finding/evidence.ts';
 import { formatClockDistance } from './findings/host.ts';

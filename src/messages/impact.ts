@@ -1,13 +1,12 @@
 /** Says which instances a problem affects: the first few by name, then a count. */
+import { IMPACT_GROUPS, type ImpactGroup, type InstanceImpact } from '../domain/cluster/impact.ts';
 import type { IncidentRecord } from '../domain/incident/incident-record.ts';
-import { listDowntimes, summarizeDowntimes, type InstanceDowntime } from '../domain/incident/instance-downtime.ts';
+import { type InstanceDowntime, listDowntimes, summarizeDowntimes } from '../domain/incident/instance-downtime.ts';
 import { readAchievedProcedure } from '../domain/run/instance-outcome.ts';
 import type { Run } from '../domain/run/run.ts';
 import { getMessages } from '../procedures/index.ts';
-import { IMPACT_GROUPS, type ImpactGroup, type InstanceGroup, type InstanceImpact } from '../domain/cluster/impact.ts';
-import { inflect, joinSentences, listAll, listTruncated, formatReported } from '../text/grammar.ts';
-
-const MAX_NAMES = 4;
+import { inflect, joinSentences, listTruncated } from '../text/grammar.ts';
+import { formatInstanceNames } from '../text/instance-names.ts';
 
 type Tense = 'present' | 'past';
 
@@ -65,11 +64,4 @@ export function formatStillDown(downtimes: readonly InstanceDowntime[]): string 
   const group = { names: [...down.names, ...unknown.names], count: down.count + unknown.count };
   if (group.count === 0) return null;
   return `${formatInstanceNames(group)} had not been seen running again when the incident was resolved.`;
-}
-
-export function formatInstanceNames({ names, count }: InstanceGroup): string {
-  const shown = names
-    .slice(0, count <= MAX_NAMES ? count : MAX_NAMES - 1)
-    .map((name) => (/^[\w.-]{1,63}\/[\w.-]{1,63}$/.test(name) ? name : formatReported(name)));
-  return listAll(count <= MAX_NAMES ? shown : [...shown, `${count - shown.length} more instances`]);
 }

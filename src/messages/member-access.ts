@@ -1,22 +1,16 @@
 /** Text about access modes, `lockstep-member` and its policy file, shared by findings, refusals and `doctor`. */
 import { assertNever } from '../domain/common/assert-never.ts';
-import type { StepGroup } from '../domain/plan/step-groups.ts';
-import type { AccessProblem } from '../domain/plan/member-access.ts';
 import type { Packaging } from '../domain/observation/packaging.ts';
+import type { AccessProblem } from '../domain/plan/member-access.ts';
+import type { StepGroup } from '../domain/plan/step-groups.ts';
 import { inflect, listAll, listTruncated, quoteOutput } from '../text/grammar.ts';
 import { formatProgramUpdate, formatReloadCommand } from '../text/shell-commands.ts';
 
-export const PROGRAM_PATH = '/usr/local/bin/lockstep-member';
 export const POLICY_PATH = '/etc/lockstep/member.conf';
 
 /** Returns the command that installs `lockstep-member` and Lockstep's key. `destination` holds the arguments of `ssh`. */
 export function formatSetupCommand(cluster: string, destination: string = 'ADMIN@HOST'): string {
   return `lockstep member-setup ${cluster} | ssh ${destination} sudo sh`;
-}
-
-/** Says what the program of Lockstep 0.3.0 on these members does to the daemons that it connects to. */
-export function formatProbeHarm(members: readonly string[], { product }: Packaging): string {
-  return `The probe of Lockstep 0.3.0 on ${listTruncated(members)} can make ${product} on any member use a whole CPU core until it is restarted.`;
 }
 
 /** The command by hand is for read-only access. It is named because `snap restart` would shut down the instances. */

@@ -22,7 +22,7 @@ import { type Run, toActiveRun } from '../domain/run/run.ts';
 import { formatRunName } from './actions.ts';
 import type { Packaging } from '../domain/observation/packaging.ts';
 import { FLAPPING_HOLD_MS, FLAPPING_STARTS } from '../domain/watch/notice-lifecycle.ts';
-import { formatInstanceNames } from './impact.ts';
+import { formatInstanceNames } from '../text/instance-names.ts';
 import { formatFixed } from './report/problems.ts';
 import { runNoun } from './cards/values.ts';
 import type { ProblemRow } from '../domain/incident/problem-rows.ts';

@@ -10,16 +10,13 @@ import type { AccessProblem } from '../domain/plan/member-access.ts';
 import type { StepTraitsByKind } from '../domain/plan/step-type.ts';
 import { buildPlannerContext, type PlannerContext } from '../procedures/shared/planner-context.ts';
 import { notApplicable, type Reason } from '../procedures/shared/reasons.ts';
-import { adviseAccess, findRequestAccessProblems, toAccessReason } from './access.ts';
+import { adviseAccess, toAccessReason } from './access.ts';
+import { findRequestAccessProblems } from '../procedures/request-access.ts';
 import type { PlannerResult, StrategyOption } from './planner-result.ts';
 import { withFindingMessages, NOT_A_FAULT } from './remediation/refusal-findings.ts';
 import { selectRefusalAdvice } from './remediation/refusal-remediation.ts';
-import {
-  findDefaultBlockers,
-  findRecommendedStrategy,
-  findStrategyBlockers,
-  listAlternatives,
-} from './select-strategy.ts';
+import { listAlternatives } from './alternatives.ts';
+import { findDefaultBlockers, findRecommendedStrategy, findStrategyBlockers } from '../procedures/select-strategy.ts';
 import { buildPlan } from './build-plan.ts';
 import { buildRequest } from '../domain/plan/operations/requests.ts';
 import { getRules } from '../procedures/index.ts';

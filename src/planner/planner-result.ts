@@ -1,18 +1,12 @@
 /** The planner's result as structured values. `src/messages/planner-result.ts` formats it for users. */
-import type { Advice, RemediationStep } from '../domain/remediation/remediation-step.ts';
-import type { RefusalCode } from '../domain/finding/refusal-codes.ts';
 import type { ClusterName } from '../domain/common/ids.ts';
-import type { RefusalParams } from '../domain/plan/refusal-params.ts';
-import type { Plan } from '../domain/plan/plan.ts';
-import type { Reason } from '../procedures/shared/reasons.ts';
 import type { Recovery } from '../domain/common/strategy-names.ts';
+import type { RefusalCode } from '../domain/finding/refusal-codes.ts';
 import type { PackagingId } from '../domain/observation/observation.ts';
-
-export interface RefusalAdvice {
-  readonly next: Advice;
-  /** The remediation list that `status` shows for the same snapshot. Absent if only the request is at fault. */
-  readonly remediation?: readonly RemediationStep[];
-}
+import type { Plan } from '../domain/plan/plan.ts';
+import type { RefusalParams } from '../domain/plan/refusal-params.ts';
+import type { RefusalAdvice } from '../domain/remediation/remediation-step.ts';
+import type { Reason } from '../procedures/shared/reasons.ts';
 
 export interface StrategyOption {
   readonly strategy: Recovery;

@@ -7,7 +7,7 @@ import type { OrderedEntry } from '../domain/timeline/timeline-order.ts';
 import { toVisibleLine, toVisibleLines } from '../domain/common/escape-text.ts';
 import type { ReportSubject } from '../domain/incident/report-subject.ts';
 import { formatReportEntryText } from '../messages/report/common.ts';
-import { isoTime } from '../messages/cards/values.ts';
+import { isoTime } from '../text/time.ts';
 
 export const CSV_COLUMNS = [
   'sequence',

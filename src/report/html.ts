@@ -31,7 +31,7 @@ import {
   formatStepResult,
   formatReportTitle,
 } from '../messages/report/common.ts';
-import { isoTime, shortTime } from '../messages/cards/values.ts';
+import { isoTime, shortTime } from '../text/time.ts';
 import { REPORT_PAGE, formatChainHeadFooter } from '../messages/report/page.ts';
 import { getPackaging } from '../domain/observation/packaging.ts';
 

@@ -11,7 +11,7 @@ import { formatStepNote } from '../messages/runs/step.ts';
 import { buildSwimlanes, findOutages, type Swimlane } from '../domain/incident/swimlanes.ts';
 import { REPORT_FORMAT } from './schema.ts';
 import type { ReportSubject } from '../domain/incident/report-subject.ts';
-import { isoTime } from '../messages/cards/values.ts';
+import { isoTime } from '../text/time.ts';
 import { getPackaging } from '../domain/observation/packaging.ts';
 
 export function renderJsonReport(subject: ReportSubject): string {

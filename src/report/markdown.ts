@@ -26,7 +26,7 @@ import {
   formatReportTitle,
   formatTimestamp,
 } from '../messages/report/common.ts';
-import { shortTime } from '../messages/cards/values.ts';
+import { shortTime } from '../text/time.ts';
 import { REPORT_PAGE, formatChainHeadFooter } from '../messages/report/page.ts';
 import { getPackaging } from '../domain/observation/packaging.ts';
 

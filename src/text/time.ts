@@ -104,3 +104,13 @@ export function formatElapsed(ms: number): string {
 export function formatMinutes(ms: number): string {
   return formatDuration(Math.max(1, Math.round(ms / 60_000)) * 60_000);
 }
+
+/** Formats a timestamp as ISO 8601 in UTC, with milliseconds. */
+export function isoTime(at: number): string {
+  return new Date(at).toISOString();
+}
+
+/** Formats a timestamp as `2026-03-02 01:15:09Z`. */
+export function shortTime(at: number): string {
+  return `${isoTime(at).slice(0, 19).replace('T', ' ')}Z`;
+}

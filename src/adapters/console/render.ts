@@ -5,7 +5,8 @@
 import { assertNever } from '../../domain/common/assert-never.ts';
 import type { Block, Inline, Message } from '../../chat/message.ts';
 import { toVisibleLine, toVisibleLines } from '../../chat/visible.ts';
-import { SEVERITY_SYMBOLS, shortTime } from '../../messages/cards/values.ts';
+import { SEVERITY_SYMBOLS } from '../../messages/cards/values.ts';
+import { shortTime } from '../../text/time.ts';
 import { padTo, displayWidth } from '../../chat/columns.ts';
 import { keepTogether, wrap, wrapProse } from './word-wrap.ts';
 import { PLAIN, type Style } from './style.ts';

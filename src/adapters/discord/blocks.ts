@@ -3,7 +3,7 @@
  * code fences. Image blocks are handled by `render.ts`, which has access to the attached files.
  */
 import type { Block, Inline } from '../../chat/message.ts';
-import { shortTime } from '../../messages/cards/values.ts';
+import { shortTime } from '../../text/time.ts';
 import { toVisibleLine } from '../../chat/visible.ts';
 import { assertNever } from '../../domain/common/assert-never.ts';
 import { truncate } from '../../domain/common/truncate.ts';

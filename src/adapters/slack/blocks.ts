@@ -4,7 +4,7 @@
  */
 import type { Block, Inline } from '../../chat/message.ts';
 import { toVisibleLine } from '../../chat/visible.ts';
-import { shortTime } from '../../messages/cards/values.ts';
+import { shortTime } from '../../text/time.ts';
 import { assertNever } from '../../domain/common/assert-never.ts';
 import { truncate } from '../../domain/common/truncate.ts';
 import type { MessagePart } from './clamp.ts';

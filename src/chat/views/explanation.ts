@@ -12,7 +12,8 @@ import { formatEvidence, formatEvidenceSource } from '../../messages/evidence.ts
 import { splitSentences, listAll } from '../../text/grammar.ts';
 import { verbatim, code, divider, heading, message, note, text, richTextParts } from '../build.ts';
 import type { Action, Block, Message } from '../message.ts';
-import { isoTime, SEVERITY_SYMBOLS, shortTime } from '../../messages/cards/values.ts';
+import { SEVERITY_SYMBOLS } from '../../messages/cards/values.ts';
+import { isoTime, shortTime } from '../../text/time.ts';
 import { checkMatrixBlocks, checksData } from './checks.ts';
 import { linkTableBlocks } from './links.ts';
 import { formatInstructions, remediationData, stepBlocks } from './remediation.ts';

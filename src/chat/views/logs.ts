@@ -3,7 +3,7 @@ import type { LogsData } from '../../json/data.ts';
 import type { FoldedLine } from '../../domain/listings/log.ts';
 import type { ReadFailure } from '../../domain/listings/records.ts';
 import { formatReadFailure, LISTING_CARD, LOG_CARD } from '../../messages/cards/listings.ts';
-import { isoTime } from '../../messages/cards/values.ts';
+import { isoTime } from '../../text/time.ts';
 import { code, heading, message, nextStepBlock, note, text } from '../build.ts';
 import type { Message } from '../message.ts';
 import { toVisibleLine } from '../visible.ts';

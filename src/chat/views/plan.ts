@@ -28,12 +28,12 @@ import {
   listStopConfirmations,
   PLAN_CARD,
 } from '../../messages/cards/plan.ts';
-import { clockTime, isoTime, formatStrategySummary } from '../../messages/cards/values.ts';
+import { clockTime, formatStrategySummary } from '../../messages/cards/values.ts';
+import { isoTime, formatMinutes, formatScheduledTime } from '../../text/time.ts';
 import { listAll, truncateTitle } from '../../text/grammar.ts';
 import { formatPlan } from '../../messages/plans/index.ts';
 import { formatCommandNote, formatStageTitle } from '../../messages/plans/stages.ts';
 import { formatTakeover } from '../../messages/plans/take-over.ts';
-import { formatMinutes, formatScheduledTime } from '../../text/time.ts';
 import {
   richTextParts,
   code,

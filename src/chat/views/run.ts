@@ -29,20 +29,13 @@ import {
   formatRunsTitle,
   RUN_CARD,
 } from '../../messages/cards/run.ts';
-import {
-  buildReplanCommand,
-  isoTime,
-  shortTime,
-  formatRunState,
-  STEP_LABELS,
-  formatStrategySummary,
-} from '../../messages/cards/values.ts';
+import { buildReplanCommand, formatRunState, STEP_LABELS, formatStrategySummary } from '../../messages/cards/values.ts';
+import { isoTime, shortTime, formatScheduledTime, formatDuration, formatElapsed } from '../../text/time.ts';
 import { listTruncated, splitSentences, quoteOutput } from '../../text/grammar.ts';
 import { formatHostProgress, HOST_PROGRESS_COLUMNS } from '../../procedures/reboot/messages.ts';
 import { formatStageTitle } from '../../messages/plans/stages.ts';
 import { formatRunEventsForCard } from '../../messages/runs/run.ts';
 import { formatStepNote, listsLeftovers } from '../../messages/runs/step.ts';
-import { formatScheduledTime, formatDuration, formatElapsed } from '../../text/time.ts';
 import { takeFitting } from '../budget.ts';
 import {
   code,

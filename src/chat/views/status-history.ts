@@ -1,8 +1,7 @@
 /** The history that `status --since` adds: availability, unhealthy periods, revision changes and incidents. */
 import type { AvailabilityHistory } from '../../domain/watch/availability.ts';
 import { HISTORY_CARD, formatAvailability } from '../../messages/cards/status.ts';
-import { shortTime } from '../../messages/cards/values.ts';
-import { formatDuration } from '../../text/time.ts';
+import { shortTime, formatDuration } from '../../text/time.ts';
 import { heading, message, note, table, text } from '../build.ts';
 import type { Block, Message } from '../message.ts';
 import type { Incident } from '../../domain/incident/incident.ts';

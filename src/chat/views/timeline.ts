@@ -9,7 +9,7 @@ import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
 import { plural } from '../../text/grammar.ts';
 import { compactFields, heading, message, mono, nextCommand, note, strong, text, time } from '../build.ts';
 import type { Block, Message } from '../message.ts';
-import { isoTime } from '../../messages/cards/values.ts';
+import { isoTime } from '../../text/time.ts';
 import { TIMELINE_CARD } from '../../messages/cards/timeline.ts';
 
 export function timelineData(entries: readonly TimelineEntry[]): TimelineData {

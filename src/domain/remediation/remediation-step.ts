@@ -1,13 +1,13 @@
 /** One step of a cluster's remediation list. `src/planner/remediation` builds and orders the list. */
 import type { MemberName } from '../common/ids.ts';
-import type { Need, RemediationAction } from './remediation-actions.ts';
+import { type FindingKind, getFindingTraits } from '../finding/finding-kinds.ts';
+import type { Finding } from '../finding/finding.ts';
 import type { ActiveRun, NextCommand } from '../plan/actions.ts';
 import type { AccessProblem } from '../plan/member-access.ts';
 import type { ProcedureRequest } from '../plan/operations/requests.ts';
 import type { RefusalParams } from '../plan/refusal-params.ts';
+import type { Need, RemediationAction } from './remediation-actions.ts';
 import type { ManualStep } from './shell-command.ts';
-import { getFindingTraits, type FindingKind } from '../finding/finding-kinds.ts';
-import type { Finding } from '../finding/finding.ts';
 
 /** The one Lockstep command of a step. `request` is the run that it would plan. */
 export type StepCommand =
@@ -95,4 +95,10 @@ export function listResolvedKinds({ findings }: RemediationStep): readonly Findi
 
 export function unblocksRuns({ findings }: RemediationStep): boolean {
   return findings.some(({ kind }) => getFindingTraits(kind).blocksRuns === true);
+}
+
+export interface RefusalAdvice {
+  readonly next: Advice;
+  /** The remediation list that `status` shows for the same snapshot. Absent if only the request is at fault. */
+  readonly remediation?: readonly RemediationStep[];
 }

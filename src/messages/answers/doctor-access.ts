@@ -6,14 +6,8 @@ import type { ClusterConfig, Member } from '../../domain/observation/cluster-con
 import type { FailedReach, OlderProgram } from '../../domain/observation/observation.ts';
 import { formatMismatches, formatMissingMembersYaml } from '../findings/inventory.ts';
 import { listAll } from '../../text/grammar.ts';
-import {
-  formatPolicyLines,
-  formatProbeHarm,
-  formatRestartAfterUpdate,
-  formatSetupCommand,
-  POLICY_PATH,
-  PROGRAM_PATH,
-} from '../member-access.ts';
+import { formatPolicyLines, formatRestartAfterUpdate, formatSetupCommand, POLICY_PATH } from '../member-access.ts';
+import { formatProbeHarm, PROGRAM_PATH } from '../../text/member-program.ts';
 import { formatProgramUpdate } from '../../text/shell-commands.ts';
 import { formatSshCommand } from '../ssh/command.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';

@@ -1,6 +1,6 @@
 /** Hints for the `doctor` checks of a member's host and of local storage that fail or warn. */
 import { formatSeconds } from '../../text/time.ts';
-import { formatLockHolders } from '../lock-holders.ts';
+import { formatLockHolders } from '../../text/lock-holders.ts';
 import { formatLockPath, formatShellCommand, formatSnapCommand } from '../../text/shell-commands.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
 import type { UncheckedSource } from '../../domain/diagnosis/types.ts';

@@ -11,7 +11,7 @@ export function formatImageRenderError(error: string | null): string {
 export function buildNoteCommand(incident: IncidentId): string {
   return `incident note ${incident} <text>`;
 }
-import { shortTime } from '../cards/values.ts';
+import { shortTime } from '../../text/time.ts';
 
 export function formatMaybeArchivedHint(id: string): Hint {
   return {

@@ -6,8 +6,7 @@ import type { ListedMember } from '../../domain/listings/members.ts';
 import type { ReadFailure } from '../../domain/listings/records.ts';
 import { inflect, listTruncated, plural } from '../../text/grammar.ts';
 import { formatSetupCommand } from '../member-access.ts';
-import { formatDuration, formatElapsed } from '../../text/time.ts';
-import { shortTime } from './values.ts';
+import { formatDuration, formatElapsed, shortTime } from '../../text/time.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
 
 export type ListingSubject = 'instances' | 'warnings' | 'operations' | 'log';

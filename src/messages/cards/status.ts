@@ -7,7 +7,7 @@ import { formatDuration } from '../../text/time.ts';
 import { formatReported, listAll, plural, inflect, listTruncated } from '../../text/grammar.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
 import { formatPackageKind } from '../../text/packaging.ts';
-import { formatInstanceNames } from '../impact.ts';
+import { formatInstanceNames } from '../../text/instance-names.ts';
 import type { PoolGap } from '../../domain/diagnosis/shared/pool-state.ts';
 import type { UncheckedPools, UncheckedSource } from '../../domain/diagnosis/types.ts';
 

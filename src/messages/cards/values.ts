@@ -1,23 +1,13 @@
 /** Formats the values that all cards share: times, durations, daemon phases, and run and step states. */
-import type { Severity } from '../../domain/finding/finding.ts';
-import type { DaemonStateData } from '../../json/data.ts';
-import { isScheduled, type Run, type RunState, type StepState } from '../../domain/run/run.ts';
-import { formatScheduledTime } from '../../text/time.ts';
-import { formatRequestCommand } from '../../domain/plan/operations/requests.ts';
-import { getMessages } from '../../procedures/index.ts';
 import type { RunType } from '../../domain/common/operation-names.ts';
-import { readProcedure } from '../../domain/plan/plan.ts';
+import type { Severity } from '../../domain/finding/finding.ts';
 import { getPackaging } from '../../domain/observation/packaging.ts';
-
-/** Formats a timestamp as ISO 8601 in UTC, with milliseconds. */
-export function isoTime(at: number): string {
-  return new Date(at).toISOString();
-}
-
-/** Formats a timestamp as `2026-03-02 01:15:09Z`. */
-export function shortTime(at: number): string {
-  return `${isoTime(at).slice(0, 19).replace('T', ' ')}Z`;
-}
+import { formatRequestCommand } from '../../domain/plan/operations/requests.ts';
+import { readProcedure } from '../../domain/plan/plan.ts';
+import { isScheduled, type Run, type RunState, type StepState } from '../../domain/run/run.ts';
+import type { DaemonStateData } from '../../json/data.ts';
+import { getMessages } from '../../procedures/index.ts';
+import { formatScheduledTime, isoTime } from '../../text/time.ts';
 
 /** Formats a timestamp as `04:55 UTC`, or as `03-01 23:50 UTC` if it is not on the same day as `now`. */
 export function clockTime(at: number, now: number): string {

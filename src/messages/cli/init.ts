@@ -1,7 +1,8 @@
 /** Text of `lockstep init`. */
 import { inflect, listAll, plural } from '../../text/grammar.ts';
 import type { Hint } from '../hint.ts';
-import { POLICY_PATH, PROGRAM_PATH } from '../member-access.ts';
+import { POLICY_PATH } from '../member-access.ts';
+import { PROGRAM_PATH } from '../../text/member-program.ts';
 
 export const INIT_ERRORS = {
   oneMember: (): Hint => ({

@@ -1,5 +1,5 @@
 /** Messages for findings about locks that this installation does not hold. */
-import { formatLockHolders } from '../lock-holders.ts';
+import { formatLockHolders } from '../../text/lock-holders.ts';
 import { listTruncated } from '../../text/grammar.ts';
 import type { FindingMessages } from './types.ts';
 

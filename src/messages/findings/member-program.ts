@@ -1,6 +1,6 @@
 /** Messages for findings about how the probe runs on a member: as which user, and through which `lockstep-member`. */
 import { inflect, listTruncated } from '../../text/grammar.ts';
-import { formatProbeHarm, PROGRAM_PATH } from '../member-access.ts';
+import { formatProbeHarm, PROGRAM_PATH } from '../../text/member-program.ts';
 import type { FindingMessages } from './types.ts';
 
 export const PROGRAM_FINDING_MESSAGES: FindingMessages<

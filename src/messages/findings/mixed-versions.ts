@@ -11,7 +11,7 @@ import {
 } from '../../text/grammar.ts';
 import type { FindingMessages } from './types.ts';
 import { SELF_REFRESH_S } from '../../domain/observation/release.ts';
-import { formatInstanceNames } from '../impact.ts';
+import { formatInstanceNames } from '../../text/instance-names.ts';
 
 /** Maximum number of version groups listed in a title. */
 const MAX_GROUPS_SHOWN = 4;

@@ -1,6 +1,6 @@
 /** Describes the run of another Lockstep installation whose locks a plan takes over. */
 import type { PreemptedRun, ArtifactCode } from '../../domain/plan/take-over.ts';
-import { shortTime } from '../cards/values.ts';
+import { shortTime } from '../../text/time.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
 
 function getLeftoverLabels(pkg: Packaging): Readonly<Record<ArtifactCode, string>> {

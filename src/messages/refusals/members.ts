@@ -1,7 +1,7 @@
 /** Messages for refusals caused by the identity, reachability or lock state of the members. */
 import type { MemberRefusals } from '../../domain/plan/refusal-params.ts';
 import { listAll, inflect } from '../../text/grammar.ts';
-import { formatLockHolders } from '../lock-holders.ts';
+import { formatLockHolders } from '../../text/lock-holders.ts';
 import type { RefusalMessages } from '../../text/refusal-messages.ts';
 import { formatLockPath } from '../../text/shell-commands.ts';
 import { formatPackaging } from '../../text/packaging.ts';

@@ -5,7 +5,7 @@
 import { assertNever } from '../../domain/common/assert-never.ts';
 import { toDisplayName } from '../../domain/common/person.ts';
 import { isHealthyKind } from '../../domain/finding/finding.ts';
-import { formatDuration } from '../../text/time.ts';
+import { formatDuration, isoTime, shortTime } from '../../text/time.ts';
 import type { Incident, Attribution } from '../../domain/incident/incident.ts';
 import type { Run } from '../../domain/run/run.ts';
 import type { OrderedEntry } from '../../domain/timeline/timeline-order.ts';
@@ -16,7 +16,6 @@ import { formatStepNote as noteWords } from '../runs/step.ts';
 import { formatEntryNumbers } from '../entries.ts';
 import type { DurationRange } from '../../domain/time/units.ts';
 import { getIncidentTitle, type ReportSubject, type TimeRange } from '../../domain/incident/report-subject.ts';
-import { isoTime, shortTime } from '../cards/values.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
 
 export const STATE_LABELS: Readonly<Record<MemberState, string>> = {

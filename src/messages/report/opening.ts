@@ -21,8 +21,8 @@ import { type TimelineEntry, type TimelineKind, isByLockstep } from '../../domai
 import { MEMBER_STATES } from '../../domain/cluster/member-state.ts';
 import { getMessages } from '../../procedures/index.ts';
 import { inflect, listAll, listTruncated, lowercaseFirst, plural, quoteOutput } from '../../text/grammar.ts';
-import { formatDuration } from '../../text/time.ts';
-import { clockTime, runNoun, shortTime } from '../cards/values.ts';
+import { formatDuration, shortTime } from '../../text/time.ts';
+import { clockTime, runNoun } from '../cards/values.ts';
 import { formatImpact, formatInstanceFate, formatStillDown } from '../impact.ts';
 import { listStoryEvents, type StoryEvent } from '../story/events.ts';
 import { formatDurationRange, STATE_LABELS } from './common.ts';

@@ -10,7 +10,8 @@ import { MINUTE_MS } from '../../domain/time/units.ts';
 import { capitalize, listTruncated, plural, quoteOutput } from '../../text/grammar.ts';
 import { formatDuration } from '../../text/time.ts';
 import { runNoun } from '../cards/values.ts';
-import { formatInstanceNames, formatPastCondition } from '../impact.ts';
+import { formatPastCondition } from '../impact.ts';
+import { formatInstanceNames } from '../../text/instance-names.ts';
 import { END_REASONS } from '../probe-changes.ts';
 import { formatDurationRange, formatTimestamp } from './common.ts';
 

@@ -2,7 +2,7 @@
  * Builds the report sections other than the timeline: summary, impact, detection, resolution and open items. The
  * functions are pure and return plain text that the caller must escape.
  */
-import { formatDuration } from '../../text/time.ts';
+import { formatDuration, shortTime } from '../../text/time.ts';
 import { toVisibleLine } from '../../domain/common/escape-text.ts';
 import { formatPlan } from '../plans/index.ts';
 import { findFirstFault } from '../../domain/incident/post-mortem.ts';
@@ -25,7 +25,6 @@ import {
   getDisplayKind,
   STATE_LABELS,
 } from './common.ts';
-import { shortTime } from '../cards/values.ts';
 import { formatExcludedFollowUp } from '../../procedures/shared/effect-messages.ts';
 
 export type LabeledValue = readonly [label: string, value: string];

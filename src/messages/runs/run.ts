@@ -21,12 +21,12 @@ import type { Run } from '../../domain/run/run.ts';
 import { getEntryPayloads } from '../../domain/run/legacy-timeline-text.ts';
 import { BREAK_GLASS_PREFIX, type TimelineEntry } from '../../domain/timeline/timeline.ts';
 import { formatAccessDenied, formatValidApprovalCount } from '../access.ts';
-import { clockTime, shortTime, formatStrategyName } from '../cards/values.ts';
+import { clockTime, formatStrategyName } from '../cards/values.ts';
+import { shortTime, formatDuration, formatScheduledTime } from '../../text/time.ts';
 import { formatUnfinishedRecovery } from '../../procedures/recover-quorum/messages.ts';
 import { formatPlanChange, formatPlanMismatch } from '../plan-changes.ts';
 import { listTruncated, plural, quoteOutput, joinSentences } from '../../text/grammar.ts';
 import { formatUnknownCode } from '../../text/unknown-code.ts';
-import { formatDuration, formatScheduledTime } from '../../text/time.ts';
 import {
   formatAutoStarted,
   formatInstanceChanges,

@@ -11,7 +11,7 @@ import type { ActiveRun } from '../../domain/plan/actions.ts';
 import type { ProcedureRequest } from '../../domain/plan/operations/requests.ts';
 import type { ClusterAccess } from '../../domain/policy/member-access.ts';
 import type { PlannerContext, StrategyInput } from '../../procedures/shared/planner-context.ts';
-import { findRequestAccessProblems } from '../access.ts';
+import { findRequestAccessProblems } from '../../procedures/request-access.ts';
 import { buildAdviceContext, applyAcceptances } from '../triage.ts';
 import { getStepCommand } from './step-drafts.ts';
 

@@ -17,7 +17,7 @@ import { buildRequest } from '../../domain/plan/operations/requests.ts';
 import { listUnreachable } from '../../procedures/shared/evacuation.ts';
 import { inPhase, type PlannerContext } from '../../procedures/shared/planner-context.ts';
 import type { Reason } from '../../procedures/shared/reasons.ts';
-import { findRecommendedStrategy, findStrategyBlockers } from '../select-strategy.ts';
+import { findRecommendedStrategy, findStrategyBlockers } from '../../procedures/select-strategy.ts';
 import { listExplainingFindings } from './explaining-findings.ts';
 import { draftFix, draftManual, draftStart, draftWait, type StepDraft, withTypedCommand } from './step-drafts.ts';
 import { draftUnlock } from './steps/host.ts';

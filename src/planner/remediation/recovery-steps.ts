@@ -7,7 +7,11 @@ import type { RemediationAction } from '../../domain/remediation/remediation-act
 import type { Strategy } from '../../domain/common/strategy-names.ts';
 import { getFindingTraits, type FindingData } from '../../domain/finding/finding-kinds.ts';
 import type { PlannerContext } from '../../procedures/shared/planner-context.ts';
-import { findDefaultBlockers, findRecommendedStrategy, findStrategyBlockers } from '../select-strategy.ts';
+import {
+  findDefaultBlockers,
+  findRecommendedStrategy,
+  findStrategyBlockers,
+} from '../../procedures/select-strategy.ts';
 import { deferTo, draftGuardStep, draftRequest, type GuardStep } from './guard-steps.ts';
 import type { StepDraft } from './step-drafts.ts';
 

@@ -3,9 +3,14 @@
  * list that `status` shows. Only a problem with the request itself has a next step of its own.
  */
 import { buildNextCommand } from '../../domain/remediation/next-command.ts';
-import type { RefusalAdvice } from '../planner-result.ts';
+import {
+  type RefusalAdvice,
+  type Advice,
+  findNextStep,
+  findRequest,
+  findRequiredStep,
+} from '../../domain/remediation/remediation-step.ts';
 import type { RefusalCode } from '../../domain/finding/refusal-codes.ts';
-import { type Advice, findNextStep, findRequest, findRequiredStep } from '../../domain/remediation/remediation-step.ts';
 import type { ProcedureRequest } from '../../domain/plan/operations/requests.ts';
 import type { ClusterAccess } from '../../domain/policy/member-access.ts';
 import type { Suggestion } from '../../procedures/procedure.ts';

@@ -6,7 +6,7 @@ import { STATE_LABELS } from '../../messages/report/common.ts';
 import { round, estimateTextWidth, type Frame } from './frame.ts';
 import { hasPattern, renderHatch } from './hatch.ts';
 import { STATE_LETTER } from './palette.ts';
-import { shortTime } from '../../messages/cards/values.ts';
+import { shortTime } from '../../text/time.ts';
 
 interface Box {
   readonly y: number;

@@ -6,7 +6,7 @@ import type { TimelineEntry, TimelineKind } from '../../domain/timeline/timeline
 import { escapeXml } from '../escape-xml.ts';
 import { getKindGroup, formatReportEntryText } from '../../messages/report/common.ts';
 import { renderShape, type MarkPosition, type Shape } from './shapes.ts';
-import { isoTime } from '../../messages/cards/values.ts';
+import { isoTime } from '../../text/time.ts';
 import { CHART_MESSAGES } from '../../messages/report/page.ts';
 
 export type ChartRow = 'incident' | 'finding' | 'run' | 'approval' | 'note' | 'member';

@@ -2,7 +2,7 @@
 import { assertNever } from '../../../src/domain/common/assert-never.ts';
 import type { Block, Inline } from '../../../src/chat/message.ts';
 import { toVisibleLine } from '../../../src/chat/visible.ts';
-import { shortTime } from '../../../src/messages/cards/values.ts';
+import { shortTime } from '../../../src/text/time.ts';
 import type { JsonOutput } from '../../../src/json/data.ts';
 import { DISCORD, SLACK } from './chat-world.ts';
 import { listRecordedData, getLatestRevision, type RecordedMessage } from './recorder.ts';

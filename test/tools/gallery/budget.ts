@@ -5,7 +5,7 @@ import { assertNever } from '../../../src/domain/common/assert-never.ts';
 import { countPhoneLines, MAX_CARD_LINES } from '../../../src/chat/budget.ts';
 import type { Block, Inline, Message } from '../../../src/chat/message.ts';
 import { gridLines, listItem, singleGridLines, toChatTable } from '../../../src/chat/table.ts';
-import { shortTime } from '../../../src/messages/cards/values.ts';
+import { shortTime } from '../../../src/text/time.ts';
 import { findDisplayName } from './people.ts';
 import type { CardSample } from './card-sample.ts';
 

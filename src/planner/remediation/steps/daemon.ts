@@ -10,7 +10,7 @@ import type { Inspection } from '../../../domain/remediation/shell-command.ts';
 import { runOn } from '../../../procedures/shared/manual-commands.ts';
 import { inPhase, type PlannerContext } from '../../../procedures/shared/planner-context.ts';
 import { findGeneralBlockers } from '../../../procedures/upgrade/guards.ts';
-import { findRecommendedStrategy } from '../../select-strategy.ts';
+import { findRecommendedStrategy } from '../../../procedures/select-strategy.ts';
 import { draftRecovery } from '../recovery-steps.ts';
 import {
   buildPart,

@@ -6,7 +6,7 @@ import { memberNames } from '../../../domain/common/ids.ts';
 import { listInstalledSeries } from '../../../domain/observation/release.ts';
 import { findClusterTrack, isOffTrack } from '../../../procedures/shared/builds.ts';
 import { isDevmode, runOn } from '../../../procedures/shared/manual-commands.ts';
-import { findDefaultBlockers, findRecommendedStrategy } from '../../select-strategy.ts';
+import { findDefaultBlockers, findRecommendedStrategy } from '../../../procedures/select-strategy.ts';
 import { draftRecovery } from '../recovery-steps.ts';
 import {
   draftFix,

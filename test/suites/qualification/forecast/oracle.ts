@@ -2,7 +2,7 @@
 import type { Packaging } from '../../../../src/domain/observation/packaging.ts';
 import { parseFrame } from '../../../../src/lxd/parse/frame.ts';
 import { parseProcesses } from '../../../../src/lxd/parse/processes.ts';
-import { PROGRAM_PATH } from '../../../../src/messages/member-access.ts';
+import { PROGRAM_PATH } from '../../../../src/text/member-program.ts';
 import type { Lab } from '../../../tools/lab/lab.ts';
 import { readPlan } from '../../../support/lab/assertions.ts';
 import { newDirectory } from '../../../support/lab/cluster.ts';

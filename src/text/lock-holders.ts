@@ -1,7 +1,7 @@
 /** Describes which installation holds the lock on a cluster's members, according to their lock files. */
 import type { LockFacts } from '../domain/observation/observation.ts';
-import { listTruncated } from '../text/grammar.ts';
-import { shortTime } from './cards/values.ts';
+import { listTruncated } from './grammar.ts';
+import { shortTime } from './time.ts';
 
 type HeldLock = Extract<LockFacts, { readonly kind: 'held' }>;
 

@@ -1,11 +1,10 @@
-/** Selects the recommended strategy and explains why each alternative is not possible. */
-import { isRecovery, STRATEGIES, type Strategy } from '../domain/common/strategy-names.ts';
-import { buildRequest } from '../domain/plan/operations/requests.ts';
-import { findBlockers, getRules } from '../procedures/index.ts';
-import type { PlannerContext } from '../procedures/shared/planner-context.ts';
-import type { Reason } from '../procedures/shared/reasons.ts';
-import type { StrategyOption } from './planner-result.ts';
+/** Selects the recommended strategy, and finds what blocks the others. */
+import { STRATEGIES, type Strategy } from '../domain/common/strategy-names.ts';
 import { isHealthy } from '../domain/diagnosis/health.ts';
+import { buildRequest } from '../domain/plan/operations/requests.ts';
+import { findBlockers, getRules } from './index.ts';
+import type { PlannerContext } from './shared/planner-context.ts';
+import type { Reason } from './shared/reasons.ts';
 
 export function findStrategyBlockers(context: PlannerContext, name: Strategy): readonly Reason[] {
   return findBlockers(context, buildRequest(name));
@@ -19,15 +18,6 @@ export function findRecommendedStrategy(context: PlannerContext): Strategy | nul
   const isEligible = (name: Strategy): boolean =>
     getRules({ name }).canAutoSelect?.(context) === true && findStrategyBlockers(context, name).length === 0;
   return STRATEGIES.find(isEligible) ?? null;
-}
-
-export function listAlternatives(context: PlannerContext, planned: Strategy | null): readonly StrategyOption[] {
-  return STRATEGIES.filter(isRecovery)
-    .filter((strategy) => strategy !== planned)
-    .map((strategy) => ({
-      strategy,
-      blocker: findStrategyBlockers(context, strategy)[0]?.says ?? null,
-    }));
 }
 
 /** Returns the blockers that explain a refusal if no strategy applies. */
