@@ -69,17 +69,19 @@ const ALLOWED_IMPORTS: Readonly<Record<string, readonly string[]>> = {
   json: ['json', 'domain'],
   text: ['text', 'domain'],
   procedures: ['procedures', 'domain', 'text'],
-  planner: ['planner', 'domain', 'procedures', 'text'],
+  advice: ['advice', 'domain', 'procedures', 'text'],
+  planner: ['planner', 'advice', 'domain', 'procedures', 'text'],
   lxd: ['lxd', 'domain', 'messages', 'text'],
   ports: ['ports', 'domain', 'chat', 'json'],
-  messages: ['messages', 'domain', 'json', 'planner', 'procedures', 'text'],
-  chat: ['chat', 'domain', 'json', 'messages', 'procedures', 'text'],
+  messages: ['messages', 'advice', 'domain', 'json', 'planner', 'procedures', 'text'],
+  chat: ['chat', 'advice', 'domain', 'json', 'messages', 'procedures', 'text'],
   report: ['report', 'domain', 'messages'],
   probe: ['probe', 'domain', 'lxd', 'ports', 'messages', 'text'],
-  engine: ['engine', 'domain', 'lxd', 'ports', 'probe', 'messages', 'planner', 'procedures'],
+  engine: ['engine', 'advice', 'domain', 'lxd', 'ports', 'probe', 'messages', 'planner', 'procedures'],
   outbox: ['outbox', 'domain', 'ports', 'messages'],
   app: [
     'app',
+    'advice',
     'domain',
     'lxd',
     'ports',
@@ -137,7 +139,7 @@ const DOMAIN_LAYERS = [
 ];
 
 /** These modules do no I/O, and are synchronous. */
-const PURE_MODULES = ['domain', 'text', 'procedures', 'planner'];
+const PURE_MODULES = ['domain', 'text', 'procedures', 'advice', 'planner'];
 
 const ADAPTER_IMPORTS = ['ports', 'domain', 'json', 'lxd', 'chat', 'app', 'messages', 'text'];
 /** Code shared by the Slack and Discord adapters. */
@@ -184,12 +186,12 @@ const NONDETERMINISM =
 const PROSE_EXCEPTIONS: Readonly<Record<string, string>> = {
   'src/messages/': 'the message catalog',
   'src/text/': 'phrases that the catalog and the procedures share',
-  'src/planner/remediation/': 'the advice, in which a step has its sentence next to its commands',
+  'src/advice/': 'the text of findings, and the steps, each with its sentence next to its commands',
   'src/lxd/legacy-script.ts': 'a shell script that runs on members',
   'src/lxd/step-sql.ts': 'SQL statements',
   'src/lxd/member-commands.ts': 'command names',
   'src/lxd/parse/sudo.ts': 'patterns for sudo output',
-  'src/domain/diagnosis/database/contradictions.ts': 'an LXD log line',
+  'src/domain/diagnosis/rules/inventory.ts': 'an LXD log line',
   'src/domain/time/parse-time.ts': 'a regular expression',
   'src/adapters/metrics/registry.ts': 'metric help text, kept next to the metric name',
   'src/adapters/ssh/connection.ts': 'ssh2 error messages',
@@ -281,7 +283,7 @@ describe('architecture rules', () => {
   test('the simulator does not import the diagnosis, planner or parsers that it is used to test', () => {
     const violations = SOURCES.filter((file) => getModule(file.path) === 'simulator').flatMap((file) =>
       listModuleImports(file)
-        .filter(({ path }) => /src\/(domain\/diagnosis|planner|procedures|lxd\/parse)\b/.test(path))
+        .filter(({ path }) => /src\/(domain\/diagnosis|advice|planner|procedures|lxd\/parse)\b/.test(path))
         .map(({ path }) => `${file.path} imports ${path}`),
     );
     expect(violations).toEqual([]);

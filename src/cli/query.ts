@@ -14,7 +14,7 @@ import type { Problem } from '../domain/common/problem.ts';
 import { ok, type Result } from '../domain/common/result.ts';
 import { assessHealth, type Health } from '../domain/diagnosis/health.ts';
 import type { ClusterObservation } from '../domain/observation/observation.ts';
-import { diagnose, applyAcceptances } from '../planner/triage.ts';
+import { diagnose, applyAcceptances } from '../advice/triage.ts';
 import type { Address, ChatPort, DeliveryResult, RenderedMessage } from '../ports/chat.ts';
 
 /** Each definition is loaded separately, because the registry in `commands/index.ts` would load every handler. */

@@ -16,7 +16,7 @@ import { isFault } from './completion/remaining-findings.ts';
 import type { Finding } from '../domain/finding/finding.ts';
 import { buildNextCommand } from '../domain/remediation/next-command.ts';
 import type { Plan } from '../domain/plan/plan.ts';
-import { formatFindingTitle } from '../messages/findings/index.ts';
+import { formatFindingTitle } from '../advice/finding-advice.ts';
 import { formatVerificationFailure, REPAIR_BEFORE_RESUME } from '../messages/runs/verification.ts';
 import { getPackaging, type Packaging } from '../domain/observation/packaging.ts';
 

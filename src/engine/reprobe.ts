@@ -2,7 +2,7 @@
 import type { Triage } from '../domain/remediation/triage.ts';
 import type { ClusterObservation } from '../domain/observation/observation.ts';
 import type { PlanInput } from '../planner/index.ts';
-import { diagnose } from '../planner/triage.ts';
+import { diagnose } from '../advice/triage.ts';
 import type { Run } from '../domain/run/run.ts';
 import type { RunContext } from './run-context.ts';
 import { isStrategy } from '../domain/common/strategy-names.ts';

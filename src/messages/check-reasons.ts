@@ -1,7 +1,7 @@
 /** Formats the reasons that `check` gives for its verdict on an upgrade or downgrade. */
 import { assertNever } from '../domain/common/assert-never.ts';
 import type { VersionCheckReason } from '../domain/diagnosis/version-change/version-check-reasons.ts';
-import { formatFindingTitle } from './findings/index.ts';
+import { formatFindingTitle } from '../advice/finding-advice.ts';
 import { formatChannels, listTruncated, inflect } from '../text/grammar.ts';
 import type { Packaging } from '../domain/observation/packaging.ts';
 import { SELF_REFRESH_S } from '../domain/observation/release.ts';

@@ -2,7 +2,7 @@
 import { formatLockHolders } from '../text/lock-holders.ts';
 import type { Evidence } from '../domain/finding/finding.ts';
 import type { EvidenceParams, EvidenceParamsByKind } from '../domain/finding/evidence.ts';
-import { formatClockDistance } from './findings/host.ts';
+import { formatClockDistance } from '../advice/shared/phrases.ts';
 import { formatSeconds } from '../text/time.ts';
 import { formatMebibytes, inflect } from '../text/grammar.ts';
 import type { Packaging } from '../domain/observation/packaging.ts';

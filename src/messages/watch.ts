@@ -6,7 +6,7 @@ import { richTextToString } from '../domain/common/rich-text.ts';
 import type { WatchEvent } from '../domain/timeline/event-payloads.ts';
 import type { Alert } from '../domain/watch/assessment.ts';
 import type { StuckRefresh, WatchNotification } from '../domain/watch/decide.ts';
-import { formatFindingCause, formatFindingTitle, formatPlainFindingTitle } from './findings/index.ts';
+import { formatFindingCause, formatFindingTitle, formatPlainFindingTitle } from '../advice/finding-advice.ts';
 import {
   capitalize,
   inflect,

@@ -13,7 +13,7 @@ import { adviseAccess, toAccessReason } from './access.ts';
 import { listSteps } from '../procedures/request-access.ts';
 import type { PlannerResult } from './planner-result.ts';
 import type { RefusalAdvice } from '../domain/remediation/remediation-step.ts';
-import { selectRefusalAdvice, toAdvice } from './remediation/refusal-remediation.ts';
+import { selectRefusalAdvice, toAdvice } from '../advice/refusal-remediation.ts';
 import { buildPlan } from './build-plan.ts';
 import { declaresDead } from '../domain/common/operation-names.ts';
 import { storePackaging } from '../domain/observation/packaging.ts';

@@ -7,7 +7,7 @@ import { assessHealth } from '../../src/domain/diagnosis/health.ts';
 import { assessImpact } from '../../src/domain/problems/instances.ts';
 import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
 import { INITIAL_WATCH_STATE } from '../../src/domain/watch/watch-state.ts';
-import { diagnose } from '../../src/planner/triage.ts';
+import { diagnose } from '../../src/advice/triage.ts';
 import { aCluster } from '../support/observation/cluster.ts';
 import { buildRaft } from '../support/observation/maintenance.ts';
 import { buildObservation, NOW, threeMemberSpecs } from '../support/observation/observation.ts';

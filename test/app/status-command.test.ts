@@ -5,7 +5,7 @@ import { buildObservation, threeMemberSpecs } from '../support/observation/obser
 import { downgradedAll } from '../support/decisions/planning.ts';
 import { createWorld, listData, only, type World } from './world.ts';
 import { assessHealth } from '../../src/domain/diagnosis/health.ts';
-import { diagnose } from '../../src/planner/triage.ts';
+import { diagnose } from '../../src/advice/triage.ts';
 import { assessDiagnosis } from '../../src/domain/watch/assessment.ts';
 
 let world: World;

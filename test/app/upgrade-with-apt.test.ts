@@ -2,7 +2,7 @@
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { sha256 } from '../../src/domain/common/canonical-json.ts';
 import { assessDiagnosis } from '../../src/domain/watch/assessment.ts';
-import { diagnose } from '../../src/planner/triage.ts';
+import { diagnose } from '../../src/advice/triage.ts';
 import { buildObservation, NOW, threeMemberSpecs } from '../support/observation/observation.ts';
 import { RELEASES } from '../support/observation/releases.ts';
 import { repackage } from '../support/observation/repackage.ts';

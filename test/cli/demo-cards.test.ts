@@ -5,7 +5,7 @@ import { trimForDemo } from '../../src/cli/demo-cards.ts';
 import type { JsonOutput } from '../../src/json/data.ts';
 import type { RenderedMessage } from '../../src/ports/chat.ts';
 import { explanationMessage, FULL_DEPTH } from '../../src/chat/views/explanation.ts';
-import { diagnose } from '../../src/planner/triage.ts';
+import { diagnose } from '../../src/advice/triage.ts';
 import { releaseTable } from '../../src/lxd/data/index.ts';
 import { consoleVisible } from '../support/e2e/visible-text.ts';
 import { downgradedAll } from '../support/decisions/planning.ts';

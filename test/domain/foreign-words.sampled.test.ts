@@ -14,7 +14,7 @@ import { getPackaging } from '../../src/domain/observation/packaging.ts';
 import type { Run } from '../../src/domain/run/run.ts';
 import { listUnrevertedChanges } from '../../src/domain/run/unreverted-changes.ts';
 import { formatStageTitle } from '../../src/messages/plans/stages.ts';
-import { diagnose } from '../../src/planner/triage.ts';
+import { diagnose } from '../../src/advice/triage.ts';
 import { openScenario, REQUESTS } from '../tools/gallery/procedure-samples.ts';
 import { createStage, type SentMessage } from '../tools/gallery/stage.ts';
 import { listForeignWords } from '../support/text/foreign-words.ts';

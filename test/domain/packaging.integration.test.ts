@@ -5,7 +5,7 @@ import { type ClusterObservation, PACKAGING_IDS } from '../../src/domain/observa
 import { getPackaging } from '../../src/domain/observation/packaging.ts';
 import { parsePackageFacts } from '../../src/lxd/parse/packaging.ts';
 import { formatAptCommand } from '../../src/text/shell-commands.ts';
-import { diagnose } from '../../src/planner/triage.ts';
+import { diagnose } from '../../src/advice/triage.ts';
 import { createWorld, only, type World } from '../app/world.ts';
 import { aCluster } from '../support/observation/cluster.ts';
 import { FakeMemberRoot } from '../support/member/member-root.ts';

@@ -10,7 +10,7 @@ import { isLinkTestDue } from '../../src/domain/watch/schedule.ts';
 import { STEP_TYPES } from '../../src/lxd/steps.ts';
 import { planOperation } from '../../src/planner/plan-operation.ts';
 import { listRefusalCodes } from '../../src/planner/planner-result.ts';
-import { diagnose } from '../../src/planner/triage.ts';
+import { diagnose } from '../../src/advice/triage.ts';
 import { NO_DATABASE } from '../support/decisions/fault-table.ts';
 import { aPlanInput } from '../support/decisions/planning.ts';
 import { advanceBy, withLastingProblems } from '../support/decisions/problem-record.ts';

@@ -3,7 +3,7 @@ import { requireMemberName } from '../../src/domain/common/ids.ts';
 import type { ClusterObservation, MemberFacts, NodeRow } from '../../src/domain/observation/observation.ts';
 import { computePlanDigest } from '../../src/domain/plan/digest.ts';
 import { listChangedFacts, collectPlanFacts } from '../../src/domain/plan/plan-facts.ts';
-import { diagnose } from '../../src/planner/triage.ts';
+import { diagnose } from '../../src/advice/triage.ts';
 import { formatPlanChange } from '../../src/messages/plan-changes.ts';
 import { aSnap, NO_LEFTOVERS } from '../support/observation/member-facts.ts';
 import type { MemberSpec } from '../support/observation/observation-spec.ts';

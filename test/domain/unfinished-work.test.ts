@@ -6,8 +6,8 @@ import { buildRequest } from '../../src/domain/plan/operations/requests.ts';
 import type { ClusterObservation, InstanceRecords, MemberFacts } from '../../src/domain/observation/observation.ts';
 import { HOUR_MS } from '../../src/domain/time/units.ts';
 import { releaseTable } from '../../src/lxd/data/index.ts';
-import { listBlockers } from '../../src/planner/remediation/offer-operations.ts';
-import { buildAdviceContext, diagnose } from '../../src/planner/triage.ts';
+import { listBlockers } from '../../src/advice/shared/offer-operations.ts';
+import { buildAdviceContext, diagnose } from '../../src/advice/triage.ts';
 import { advanceBy } from '../support/decisions/problem-record.ts';
 
 function readCase(name: string): ClusterObservation {

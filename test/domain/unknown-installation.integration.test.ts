@@ -3,7 +3,7 @@ import { describe, expect, onTestFinished, test } from 'vitest';
 import { buildRequest } from '../../src/domain/plan/operations/requests.ts';
 import type { MemberFacts } from '../../src/domain/observation/observation.ts';
 import { isUnknownToDpkg } from '../../src/lxd/parse/packaging.ts';
-import { buildAdviceContext, diagnose } from '../../src/planner/triage.ts';
+import { buildAdviceContext, diagnose } from '../../src/advice/triage.ts';
 import { findBlockers } from '../../src/procedures/index.ts';
 import { OPERATIONS } from '../../src/domain/common/operation-names.ts';
 import { STRATEGIES } from '../../src/domain/common/strategy-names.ts';

@@ -3,7 +3,7 @@
  */
 import { expect, test } from 'vitest';
 import type { ClusterObservation, MemberFacts } from '../../src/domain/observation/observation.ts';
-import { diagnose } from '../../src/planner/triage.ts';
+import { diagnose } from '../../src/advice/triage.ts';
 import { createVerifyHistory, updateVerifyHistory, verifyFinalState } from '../../src/domain/verification/index.ts';
 import type { UnmetCondition } from '../../src/domain/verification/types.ts';
 import { STEP_TYPES } from '../../src/lxd/steps.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { ClusterObservation, MemberFacts, NodeRow } from '../../src/domain/observation/observation.ts';
 import type { Plan } from '../../src/domain/plan/plan.ts';
-import { diagnose } from '../../src/planner/triage.ts';
+import { diagnose } from '../../src/advice/triage.ts';
 import {
   createVerifyHistory,
   updateVerifyHistory,

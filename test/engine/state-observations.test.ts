@@ -5,7 +5,7 @@
 import { expect, test } from 'vitest';
 import { recordProbe } from '../../src/app/problems/record-probe.ts';
 import { buildSwimlanes } from '../../src/domain/incident/swimlanes.ts';
-import { diagnose } from '../../src/planner/triage.ts';
+import { diagnose } from '../../src/advice/triage.ts';
 import { aSubject } from '../report/subjects.ts';
 import { aCluster } from '../support/observation/cluster.ts';
 import { createEngineFixture, type EngineFixture } from '../support/engine/engine-fixture.ts';

@@ -6,7 +6,7 @@ import { describe, expect, test } from 'vitest';
 import { buildPatchHeader } from '../../src/domain/common/ids.ts';
 import { planRecovery } from '../../src/planner/index.ts';
 import { revalidatePlan } from '../../src/planner/revalidate.ts';
-import { diagnose } from '../../src/planner/triage.ts';
+import { diagnose } from '../../src/advice/triage.ts';
 import { logPatterns } from '../../src/lxd/data/index.ts';
 import { parseLog } from '../../src/lxd/parse/log.ts';
 import { STEP_TYPES } from '../../src/lxd/steps.ts';

@@ -5,7 +5,7 @@
 import { describe, expect, test } from 'vitest';
 import type { Strategy } from '../../src/domain/common/strategy-names.ts';
 import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
-import { diagnose } from '../../src/planner/triage.ts';
+import { diagnose } from '../../src/advice/triage.ts';
 import { aCluster } from '../support/observation/cluster.ts';
 import { UNREACHABLE } from '../support/observation/observation.ts';
 import { expectPlannerGolden } from '../support/decisions/planner-golden.ts';

@@ -5,7 +5,7 @@
 import { expect, test } from 'vitest';
 import { checkVersionChange } from '../../src/domain/diagnosis/version-change/check-version-change.ts';
 import { listLtsSeriesBetween, findTrack } from '../../src/domain/observation/release.ts';
-import { diagnose } from '../../src/planner/triage.ts';
+import { diagnose } from '../../src/advice/triage.ts';
 import { releaseTable as releases } from '../../src/lxd/data/index.ts';
 import { BUILDS } from '../support/observation/builds.ts';
 import { buildObservation, threeMemberSpecs } from '../support/observation/observation.ts';

@@ -2,7 +2,7 @@ import { findLastCommand, findNextStep } from '../../src/domain/remediation/reme
 import { describe, expect, test } from 'vitest';
 import { commandsAfterExplanation, commandsAfterStatus } from '../../src/chat/views/next-commands.ts';
 import type { Reachability } from '../../src/domain/observation/observation.ts';
-import { diagnose } from '../../src/planner/triage.ts';
+import { diagnose } from '../../src/advice/triage.ts';
 import { buildObservation, threeMemberSpecs } from '../support/observation/observation.ts';
 import { getPlannedRefusalCodes, downgradedAll, planAndFormat } from '../support/decisions/planning.ts';
 import { RELEASES } from '../support/observation/releases.ts';

@@ -5,7 +5,7 @@ import type { RefusalCode } from '../../src/domain/finding/refusal-codes.ts';
 import type { Strategy } from '../../src/domain/common/strategy-names.ts';
 import type { ClusterObservation, MemberFacts } from '../../src/domain/observation/observation.ts';
 import type { PlanInput } from '../../src/planner/index.ts';
-import { diagnose } from '../../src/planner/triage.ts';
+import { diagnose } from '../../src/advice/triage.ts';
 import { releaseTable } from '../../src/lxd/data/index.ts';
 import { aSnap, NO_LEFTOVERS } from '../support/observation/member-facts.ts';
 import {

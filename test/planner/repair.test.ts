@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { findRequest } from '../../src/domain/remediation/remediation-step.ts';
 import { buildNextCommand } from '../../src/domain/remediation/next-command.ts';
 import { markRepair } from '../../src/planner/repair.ts';
-import { diagnose } from '../../src/planner/triage.ts';
+import { diagnose } from '../../src/advice/triage.ts';
 import { LONG_SILENT, SILENT } from '../support/observation/dead-members.ts';
 import { buildObservation, threeMemberSpecs } from '../support/observation/observation.ts';
 import { RELEASES } from '../support/observation/releases.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
 import { revalidatePlan } from '../../src/planner/revalidate.ts';
-import { diagnose } from '../../src/planner/triage.ts';
+import { diagnose } from '../../src/advice/triage.ts';
 import { STEP_TYPES } from '../../src/lxd/steps.ts';
 import { formatPlanChange } from '../../src/messages/plan-changes.ts';
 import { aCluster } from '../support/observation/cluster.ts';

@@ -10,7 +10,7 @@ import { compilePlan } from '../../src/lxd/compile.ts';
 import { STEP_TYPES } from '../../src/lxd/steps.ts';
 import { planRecovery } from '../../src/planner/index.ts';
 import { listRefusalCodes } from '../../src/planner/planner-result.ts';
-import { diagnose } from '../../src/planner/triage.ts';
+import { diagnose } from '../../src/advice/triage.ts';
 import { getMessages } from '../../src/procedures/index.ts';
 import { aCluster } from '../support/observation/cluster.ts';
 import { buildObservation, threeMemberSpecs } from '../support/observation/observation.ts';

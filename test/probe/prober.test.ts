@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { requireClusterName, requireMemberName } from '../../src/domain/common/ids.ts';
 import type { ClusterConfig } from '../../src/domain/observation/cluster-config.ts';
 import type { MemberObservation } from '../../src/domain/observation/observation.ts';
-import { diagnose } from '../../src/planner/triage.ts';
+import { diagnose } from '../../src/advice/triage.ts';
 import { logPatterns, releaseTable } from '../../src/lxd/data/index.ts';
 import type { ExecOutcome, ExecRequest, Transport } from '../../src/ports/transport.ts';
 import { createProber, type Prober } from '../../src/probe/prober.ts';

@@ -10,7 +10,7 @@ import type { PlanInput } from '../../src/planner/index.ts';
 import { checkStageGate, planOperation } from '../../src/planner/plan-operation.ts';
 import type { PlannerResult } from '../../src/planner/planner-result.ts';
 import { revalidatePlan } from '../../src/planner/revalidate.ts';
-import { diagnose } from '../../src/planner/triage.ts';
+import { diagnose } from '../../src/advice/triage.ts';
 import type { Run } from '../../src/domain/run/run.ts';
 import { listUnrevertedChanges } from '../../src/domain/run/unreverted-changes.ts';
 import { createVerifyHistory, updateVerifyHistory } from '../../src/domain/verification/index.ts';

@@ -7,11 +7,11 @@ import type { MaintenanceObservation, RunningOperation } from '../../src/domain/
 import type { ClusterObservation, MemberFacts } from '../../src/domain/observation/observation.ts';
 import { getStoredFacts, listChangedPlanFacts } from '../../src/domain/plan/plan-facts.ts';
 import type { Plan } from '../../src/domain/plan/plan.ts';
-import { findFirstStepOperation } from '../../src/planner/remediation/first-step.ts';
+import { findFirstStepOperation } from '../../src/advice/shared/first-step.ts';
 import { checkStageGate, planOperation } from '../../src/planner/plan-operation.ts';
 import { listRefusalCodes, type PlannerResult } from '../../src/planner/planner-result.ts';
 import { revalidatePlan } from '../../src/planner/revalidate.ts';
-import { diagnose } from '../../src/planner/triage.ts';
+import { diagnose } from '../../src/advice/triage.ts';
 import { STEP_TYPES } from '../../src/lxd/steps.ts';
 import { summarizePlan } from '../../src/messages/cards/plan-summary.ts';
 import { formatPlannerResult } from '../../src/messages/planner-result.ts';

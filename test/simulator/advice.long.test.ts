@@ -2,7 +2,7 @@
  * Follows the advice of `status` for each single fault on a running simulator, with the member program, a real shell
  * and the engine. The faults are played in simulated time beforehand, so the test never waits for one to show.
  *
- * @covers src/planner/remediation src/simulator src/text/shell-commands.ts
+ * @covers src/advice src/simulator src/text/shell-commands.ts
  */
 import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -13,7 +13,7 @@ import { expect, test } from 'vitest';
 import { createClock } from '../../src/adapters/system/clock.ts';
 import { createIds } from '../../src/adapters/system/ids.ts';
 import { statusData } from '../../src/chat/views/status.ts';
-import { diagnose } from '../../src/planner/triage.ts';
+import { diagnose } from '../../src/advice/triage.ts';
 import { logPatterns, releaseTable } from '../../src/lxd/data/index.ts';
 import { buildCallScript } from '../../src/lxd/program.ts';
 import type { ExecOutcome, Transport } from '../../src/ports/transport.ts';

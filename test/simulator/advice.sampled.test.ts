@@ -6,7 +6,7 @@ import { expect, test } from 'vitest';
 import { statusData } from '../../src/chat/views/status.ts';
 import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
 import { planRecovery } from '../../src/planner/index.ts';
-import { diagnose } from '../../src/planner/triage.ts';
+import { diagnose } from '../../src/advice/triage.ts';
 import { releaseTable } from '../../src/lxd/data/index.ts';
 import { STEP_TYPES } from '../../src/lxd/steps.ts';
 import { bootCluster } from '../../src/simulator/scenario-actions.ts';

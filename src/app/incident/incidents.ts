@@ -36,7 +36,7 @@ import {
   formatOtherIncidentOpen,
 } from '../../messages/answers/incidents.ts';
 import { formatRefusedActionTitle } from '../../messages/answers/refusal-titles.ts';
-import { formatFindingTitle } from '../../messages/findings/index.ts';
+import { formatFindingTitle } from '../../advice/finding-advice.ts';
 import { formatRecoveryIncidentTitle } from '../../messages/incidents/lifecycle.ts';
 import type { Address } from '../../ports/chat.ts';
 import type { OpenIncidentRequest } from '../../ports/store.ts';

@@ -3,7 +3,7 @@ import { canonicalJson } from '../../domain/common/canonical-json.ts';
 import { isWorseImpact } from '../../domain/incident/incident-impact.ts';
 import { formatImpactChange, formatProblemEnd } from '../../messages/probe-changes.ts';
 import { groupBy } from '../../domain/common/group-by.ts';
-import { formatFindingTitle } from '../../messages/findings/index.ts';
+import { formatFindingTitle } from '../../advice/finding-advice.ts';
 import { buildOwnEntry, type NewTimelineEntry } from '../../domain/timeline/timeline.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
 import type { Finding } from '../../domain/finding/finding.ts';

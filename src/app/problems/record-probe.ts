@@ -3,7 +3,7 @@ import type { AppDeps } from '../context/deps.ts';
 import type { Diagnosis } from '../../domain/diagnosis/types.ts';
 import type { Triage } from '../../domain/remediation/triage.ts';
 import { STEP_TYPES } from '../../lxd/steps.ts';
-import { formatFindingTitle } from '../../messages/findings/index.ts';
+import { formatFindingTitle } from '../../advice/finding-advice.ts';
 import { listStateObservations, type StateObservation } from '../../domain/run/state-observation.ts';
 import { loadRecord, saveRecord, withRecordLock, type StoredRecord } from './stored-record.ts';
 import { getDiagnosisContext } from '../../domain/diagnosis/diagnosis-context.ts';
@@ -39,7 +39,7 @@ import {
 } from './member-states.ts';
 import { toProbeSample } from './metric-samples.ts';
 import { formatStepTitle } from '../../messages/remediation-steps.ts';
-import { buildReportedTriage } from '../../planner/remediation/adapt-advice.ts';
+import { buildReportedTriage } from '../../advice/adapt-advice.ts';
 import { commandsAfterStatus } from '../../chat/views/next-commands.ts';
 
 type RecordingDeps = Pick<AppDeps, 'store' | 'clock' | 'releases' | 'metrics'> & Partial<Pick<AppDeps, 'outbox'>>;

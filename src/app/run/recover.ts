@@ -9,11 +9,11 @@ import { isStrategy, type Strategy } from '../../domain/common/strategy-names.ts
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import type { Refusal } from '../../domain/remediation/refusal.ts';
 import { listLockOwners, withoutPreemptedLocks, type PreemptedRun } from '../../domain/plan/take-over.ts';
-import { findFirstStepOperation } from '../../planner/remediation/first-step.ts';
+import { findFirstStepOperation } from '../../advice/shared/first-step.ts';
 import type { ProbeResult } from '../../planner/inconclusive.ts';
 import { planRecovery, type PlanInput } from '../../planner/index.ts';
 import type { PlannerResult } from '../../planner/planner-result.ts';
-import { diagnose } from '../../planner/triage.ts';
+import { diagnose } from '../../advice/triage.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { STEP_TYPES } from '../../lxd/steps.ts';
 import { formatOfRequiresRollback } from '../../messages/answers/control.ts';

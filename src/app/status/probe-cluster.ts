@@ -3,7 +3,7 @@ import type { RefusalCode } from '../../domain/finding/refusal-codes.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import type { ClusterObservation, MemberObservation } from '../../domain/observation/observation.ts';
 import { isProbeIncomplete, isRefusalInconclusive, type ProbeResult } from '../../planner/inconclusive.ts';
-import { diagnose } from '../../planner/triage.ts';
+import { diagnose } from '../../advice/triage.ts';
 import { RUN_PROBE_TIMEOUT_MS } from '../../engine/reprobe.ts';
 import { PROBE_TIMEOUT_MS } from '../../probe/prober.ts';
 import type { CommandContext } from '../context/command-context.ts';

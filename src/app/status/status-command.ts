@@ -25,7 +25,7 @@ import { findActiveRun } from './active-run.ts';
 import { assessImpact } from '../../domain/problems/instances.ts';
 import { applyProbe } from '../problems/record-probe.ts';
 import { loadRecord } from '../problems/stored-record.ts';
-import { buildReportedTriage } from '../../planner/remediation/adapt-advice.ts';
+import { buildReportedTriage } from '../../advice/adapt-advice.ts';
 import { listOfferedWarnings } from '../../domain/problems/acceptance.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 

@@ -22,10 +22,10 @@ import { mono, nextCommand, text } from '../../chat/build.ts';
 import { adviceBlocks } from '../../chat/views/status.ts';
 import { assessHealth } from '../../domain/diagnosis/health.ts';
 import type { Diagnosis } from '../../domain/diagnosis/types.ts';
-import { adaptAdvice } from '../../planner/remediation/adapt-advice.ts';
+import { adaptAdvice } from '../../advice/adapt-advice.ts';
 import { ANSWER_CARD } from '../../messages/cards/answers.ts';
 import { formatOutageHeadline, listMemberStates } from '../../messages/cards/headline.ts';
-import { formatPlainFindingTitle } from '../../messages/findings/index.ts';
+import { formatPlainFindingTitle } from '../../advice/finding-advice.ts';
 import { findActiveRun } from '../status/active-run.ts';
 import { getPackaging } from '../../domain/observation/packaging.ts';
 

@@ -1,6 +1,6 @@
 /** Finds out whether an unreachable cluster is the only one, and follows a shared outage until its clusters return. */
 import pLimit from 'p-limit';
-import { diagnose } from '../../planner/triage.ts';
+import { diagnose } from '../../advice/triage.ts';
 import { raceWithAbort } from '../../ports/abortable.ts';
 import { loadRecord } from '../problems/stored-record.ts';
 import {

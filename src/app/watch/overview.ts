@@ -14,7 +14,7 @@ import { recordOnce } from '../status/inspect-cluster.ts';
 import { parseUpdateState } from './update-checker.ts';
 import { buildCommandActions } from '../button-tokens/command-button.ts';
 import { META_KEYS } from '../../ports/meta-keys.ts';
-import { applyAcceptances } from '../../planner/triage.ts';
+import { applyAcceptances } from '../../advice/triage.ts';
 import { listUpdateFindings } from '../../domain/watch/update-findings.ts';
 import { findActiveRun } from '../status/active-run.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';

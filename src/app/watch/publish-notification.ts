@@ -15,7 +15,7 @@ import type { NewTimelineEntry } from '../../domain/timeline/timeline.ts';
 import type { Alert } from '../../domain/watch/assessment.ts';
 import type { WatchNotification } from '../../domain/watch/decide.ts';
 import { formatUnchecked } from '../../messages/cards/status.ts';
-import { formatFindingCause, formatPlainFindingTitle } from '../../messages/findings/index.ts';
+import { formatFindingCause, formatPlainFindingTitle } from '../../advice/finding-advice.ts';
 import { formatBriefStep } from '../../messages/remediation-steps.ts';
 import {
   formatAlertMitigated,

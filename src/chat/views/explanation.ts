@@ -6,8 +6,8 @@
 import { findNextStep, type RemediationStep } from '../../domain/remediation/remediation-step.ts';
 import type { ExplanationData } from '../../json/data.ts';
 import { type Evidence, type Finding, isHealthyKind } from '../../domain/finding/finding.ts';
-import { formatFindingCause, formatFindingTitle } from '../../messages/findings/index.ts';
-import { formatMissingMembersYaml } from '../../messages/findings/inventory.ts';
+import { formatFindingCause, formatFindingTitle } from '../../advice/finding-advice.ts';
+import { formatMissingMembersYaml } from '../../advice/shared/inventory-mismatches.ts';
 import { formatEvidence, formatEvidenceSource } from '../../messages/evidence.ts';
 import { splitSentences, listAll } from '../../text/grammar.ts';
 import { verbatim, code, divider, heading, message, note, text, richTextParts } from '../build.ts';

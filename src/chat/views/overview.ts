@@ -14,7 +14,7 @@ import { isOutOfService, isReady } from '../../domain/cluster/liveness.ts';
 import { parseReleaseVersion } from '../../domain/observation/release.ts';
 import { clockTime } from '../../messages/cards/values.ts';
 import { listAccepted, listUnaccepted } from '../../domain/problems/acceptance.ts';
-import { formatPlainFindingTitle } from '../../messages/findings/index.ts';
+import { formatPlainFindingTitle } from '../../advice/finding-advice.ts';
 import { getUrgency } from '../../domain/finding/checks.ts';
 import type { Tone, Block, Message, Action } from '../message.ts';
 import type { Incident } from '../../domain/incident/incident.ts';

@@ -1,4 +1,4 @@
-/** One step of a cluster's remediation list. `src/planner/remediation` builds and orders the list. */
+/** One step of a cluster's remediation list. `src/advice` builds and orders the list. */
 import type { MemberName } from '../common/ids.ts';
 import { type FindingKind, getFindingTraits } from '../finding/finding-kinds.ts';
 import type { Finding } from '../finding/finding.ts';

@@ -10,7 +10,7 @@ import { listManualOverrides } from '../../domain/run/manual-override.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { reportInstanceChanges } from '../../domain/verification/instance-changes.ts';
 import { STEP_TYPES } from '../../lxd/steps.ts';
-import { formatFindingTitle } from '../../messages/findings/index.ts';
+import { formatFindingTitle } from '../../advice/finding-advice.ts';
 import { formatMitigationReason } from '../../messages/runs/verification.ts';
 import type { RolledBackRun } from '../../ports/store.ts';
 import { loadInstanceEvidence } from '../admission/start-record.ts';

@@ -2,7 +2,7 @@
 import type { Finding } from '../../domain/finding/finding.ts';
 import { getProblemTraits } from '../../domain/finding/finding-kinds.ts';
 import type { RunEvent } from '../../domain/timeline/event-payloads.ts';
-import { formatFindingTitle } from '../../messages/findings/index.ts';
+import { formatFindingTitle } from '../../advice/finding-advice.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
 
 const MAX_FINDINGS_SHOWN = 3;

@@ -4,7 +4,7 @@ import type { StepGroup } from '../../domain/plan/step-groups.ts';
 import type { FindingData } from '../../domain/finding/finding-kinds.ts';
 import type { ClusterConfig, Member } from '../../domain/observation/cluster-config.ts';
 import type { FailedReach, OlderProgram } from '../../domain/observation/observation.ts';
-import { formatMismatches, formatMissingMembersYaml } from '../findings/inventory.ts';
+import { formatMismatches, formatMissingMembersYaml } from '../../advice/shared/inventory-mismatches.ts';
 import { listAll } from '../../text/grammar.ts';
 import { formatPolicyLines, formatRestartAfterUpdate, formatSetupCommand, POLICY_PATH } from '../member-access.ts';
 import { formatProbeHarm, PROGRAM_PATH } from '../../text/member-program.ts';

@@ -1,7 +1,7 @@
 /** Formats the reason why the planner refused a recovery, an upgrade or an operation. */
 import { assertNever } from '../../domain/common/assert-never.ts';
 import type { RefusalParams } from '../../domain/plan/refusal-params.ts';
-import { formatFindingTitle } from '../findings/index.ts';
+import { formatFindingTitle } from '../../advice/finding-advice.ts';
 import { formatAccessProblem } from '../member-access.ts';
 import { HEALTH_REFUSALS } from './health.ts';
 import { MEMBER_REFUSALS } from './members.ts';

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { assessHealth } from '../../../src/domain/diagnosis/health.ts';
 import { DAY_MS } from '../../../src/domain/time/units.ts';
-import { applyAcceptances, diagnose } from '../../../src/planner/triage.ts';
+import { applyAcceptances, diagnose } from '../../../src/advice/triage.ts';
 import { META_KEYS } from '../../../src/ports/meta-keys.ts';
 import { injectFault } from '../../tools/explorer/hosts.ts';
 import { play, startSimulated } from './simulated.ts';

@@ -6,7 +6,7 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import { expect, onTestFinished, test } from 'vitest';
-import { diagnose } from '../../../src/planner/triage.ts';
+import { diagnose } from '../../../src/advice/triage.ts';
 import { withTestedLinks } from '../../support/observation/links.ts';
 import { buildObservation, UNREACHABLE } from '../../support/observation/observation.ts';
 import { RELEASES } from '../../support/observation/releases.ts';

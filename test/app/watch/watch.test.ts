@@ -16,7 +16,7 @@ import {
 import { requireClusterName } from '../../../src/domain/common/ids.ts';
 import type { ClusterObservation } from '../../../src/domain/observation/observation.ts';
 import { isPostedInThread } from '../../../src/domain/timeline/thread.ts';
-import { diagnose } from '../../../src/planner/triage.ts';
+import { diagnose } from '../../../src/advice/triage.ts';
 import { INITIAL_WATCH_STATE } from '../../../src/domain/watch/watch-state.ts';
 import type { ChatPort } from '../../../src/ports/chat.ts';
 import { type Store, StoreError } from '../../../src/ports/store.ts';

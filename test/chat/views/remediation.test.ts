@@ -8,7 +8,7 @@ import { checkMatrixBlocks } from '../../../src/chat/views/checks.ts';
 import { explanationData, explanationMessage, FULL_DEPTH } from '../../../src/chat/views/explanation.ts';
 import { commandsAfterStatus } from '../../../src/chat/views/next-commands.ts';
 import { statusData, statusMessage } from '../../../src/chat/views/status.ts';
-import { diagnose } from '../../../src/planner/triage.ts';
+import { diagnose } from '../../../src/advice/triage.ts';
 import { assessDiagnosis } from '../../../src/domain/watch/assessment.ts';
 import { formatAlert } from '../../../src/messages/watch.ts';
 import { combineFaults, FULL_DISK } from '../../support/observation/faulty-observation.ts';

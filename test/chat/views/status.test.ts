@@ -5,7 +5,7 @@ import { memberRows } from '../../../src/chat/views/members.ts';
 import { statusMessage } from '../../../src/chat/views/status.ts';
 import { getPackaging, SNAP_LXD } from '../../../src/domain/observation/packaging.ts';
 import { assessImpact } from '../../../src/domain/problems/instances.ts';
-import { diagnose } from '../../../src/planner/triage.ts';
+import { diagnose } from '../../../src/advice/triage.ts';
 import { countCardLines } from '../../tools/gallery/budget.ts';
 import type { MemberSpec, ObservationSpec } from '../../support/observation/observation-spec.ts';
 import { buildObservation, NOW, UNREACHABLE } from '../../support/observation/observation.ts';

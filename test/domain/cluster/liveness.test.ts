@@ -7,7 +7,7 @@ import { assessImpact } from '../../../src/domain/problems/instances.ts';
 import { getOutageSeverity } from '../../../src/domain/diagnosis/shared/version-skew.ts';
 import { isMemberDown, listMembers } from '../../../src/domain/listings/members.ts';
 import type { MemberFacts, NodesTable } from '../../../src/domain/observation/observation.ts';
-import { diagnose } from '../../../src/planner/triage.ts';
+import { diagnose } from '../../../src/advice/triage.ts';
 import { withDeclared } from '../../support/observation/dead-members.ts';
 import { listFindingKinds, requireSingleFinding } from '../../support/decisions/diagnosis.ts';
 import {

@@ -5,7 +5,7 @@ import { assessImpact } from '../../../src/domain/problems/instances.ts';
 import { IMPACT_GROUPS, NO_IMPACT, toInstanceGroup } from '../../../src/domain/cluster/impact.ts';
 import type { DeadDeclaration, Reachability } from '../../../src/domain/observation/observation.ts';
 import { formatImpact } from '../../../src/messages/impact.ts';
-import { diagnose } from '../../../src/planner/triage.ts';
+import { diagnose } from '../../../src/advice/triage.ts';
 import { withDeclared } from '../../support/observation/dead-members.ts';
 import type { MemberSpec, ObservationSpec } from '../../support/observation/observation-spec.ts';
 import { buildObservation, NOW, UNREACHABLE } from '../../support/observation/observation.ts';

@@ -1,5 +1,5 @@
 /** Invariants of the diagnosis that hold for every observation, including self-contradictory ones. */
-import { findFirstStepOperation } from '../../../src/planner/remediation/first-step.ts';
+import { findFirstStepOperation } from '../../../src/advice/shared/first-step.ts';
 import { findPerformingCommand } from '../../../src/domain/remediation/remediation-step.ts';
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';

@@ -1,7 +1,7 @@
 /** What a probe finds at each moment of an ordinary reload of a simulated member. */
 import { expect, test } from 'vitest';
 import { releaseTable } from '../../../src/lxd/data/index.ts';
-import { diagnose } from '../../../src/planner/triage.ts';
+import { diagnose } from '../../../src/advice/triage.ts';
 import { advance } from '../../../src/simulator/model/advance.ts';
 import { reloadUnit } from '../../../src/simulator/model/unit.ts';
 import { bootCluster } from '../../../src/simulator/scenario-actions.ts';

@@ -1,6 +1,6 @@
 /** Checks the findings and their order for observations that mirror the scenarios the lab creates with real daemons. */
 import { describe, expect, test } from 'vitest';
-import { diagnose } from '../../../src/planner/triage.ts';
+import { diagnose } from '../../../src/advice/triage.ts';
 import { diagnoseSpec, requireSingleFinding, summarizeSpecFindings } from '../../support/decisions/diagnosis.ts';
 import { aSnap } from '../../support/observation/member-facts.ts';
 import { NOW, buildObservation, threeMemberSpecs, UNREACHABLE } from '../../support/observation/observation.ts';

@@ -6,7 +6,7 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { STRATEGIES } from '../../../src/domain/common/strategy-names.ts';
 import { checkVersionChange } from '../../../src/domain/diagnosis/version-change/check-version-change.ts';
-import { diagnose } from '../../../src/planner/triage.ts';
+import { diagnose } from '../../../src/advice/triage.ts';
 import { arbitraryObservationSpec } from '../../support/observation/arbitrary-observation.ts';
 import type { ObservationSpec } from '../../support/observation/observation-spec.ts';
 import { buildObservation } from '../../support/observation/observation.ts';

@@ -4,7 +4,7 @@ import { listReadiness, reportInstanceChanges } from '../../../src/domain/verifi
 import { buildStartRecord } from '../../../src/domain/verification/index.ts';
 import { checkInstances, markStoppedInstances, traceInstances } from '../../../src/domain/verification/instances.ts';
 import { formatInstanceChanges } from '../../../src/messages/runs/verification.ts';
-import { diagnose } from '../../../src/planner/triage.ts';
+import { diagnose } from '../../../src/advice/triage.ts';
 import { buildFinalObservation } from '../../support/decisions/verification.ts';
 import { RELEASES } from '../../support/observation/releases.ts';
 

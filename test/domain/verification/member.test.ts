@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import type { MemberFacts, UnitFacts } from '../../../src/domain/observation/observation.ts';
 import type { Plan } from '../../../src/domain/plan/plan.ts';
-import { diagnose } from '../../../src/planner/triage.ts';
+import { diagnose } from '../../../src/advice/triage.ts';
 import type { VerifyHistory } from '../../../src/domain/verification/index.ts';
 import { NOW, UNREACHABLE } from '../../support/observation/observation.ts';
 import { planAndFormat, requirePlan, stoppedAll } from '../../support/decisions/planning.ts';

@@ -1,6 +1,6 @@
 /** Tests monitoring assessments against real diagnoses of whole clusters instead of handwritten findings. */
 import { describe, expect, test } from 'vitest';
-import { diagnose } from '../../../src/planner/triage.ts';
+import { diagnose } from '../../../src/advice/triage.ts';
 import { assessDiagnosis, type Assessment } from '../../../src/domain/watch/assessment.ts';
 import type { ObservationSpec } from '../../support/observation/observation-spec.ts';
 import { buildObservation, threeMemberSpecs, UNREACHABLE } from '../../support/observation/observation.ts';

@@ -1,6 +1,6 @@
 /** Tests the finding for an available LXD update: when it is raised and what it tells the operator. */
 import { describe, expect, test } from 'vitest';
-import { diagnose } from '../../../src/planner/triage.ts';
+import { diagnose } from '../../../src/advice/triage.ts';
 import { groupByChannel, type UpdateCheckState, withUpdateCheck } from '../../../src/domain/watch/update-checks.ts';
 import { listUpdateFindings, type UpdateFinding } from '../../../src/domain/watch/update-findings.ts';
 import { BUILDS, type BuildName } from '../../support/observation/builds.ts';

@@ -1,7 +1,7 @@
 /** The alerts that monitoring sends even during a run, and how it treats dead members and stale entries. */
 import { expect, test } from 'vitest';
 import type { ClusterObservation } from '../../../src/domain/observation/observation.ts';
-import { diagnose } from '../../../src/planner/triage.ts';
+import { diagnose } from '../../../src/advice/triage.ts';
 import { assessDiagnosis } from '../../../src/domain/watch/assessment.ts';
 import { decideNotifications, type WatchConditions } from '../../../src/domain/watch/decide.ts';
 import { INITIAL_WATCH_STATE } from '../../../src/domain/watch/watch-state.ts';

@@ -19,7 +19,7 @@ import { watchOnce } from '../../../src/app/watch/watch-once.ts';
 import { INITIAL_WATCH_STATE } from '../../../src/domain/watch/watch-state.ts';
 import { releaseTable as releases } from '../../../src/lxd/data/index.ts';
 import { createOutbox } from '../../../src/outbox/outbox.ts';
-import { diagnose } from '../../../src/planner/triage.ts';
+import { diagnose } from '../../../src/advice/triage.ts';
 import { findScenario, SCENARIOS } from '../../../src/simulator/scenarios.ts';
 import { hasSsh } from '../../tools/explorer/hosts.ts';
 import { booted } from '../../simulator/cluster-setups.ts';

@@ -2,7 +2,9 @@
  * Members that were declared dead return before, during and after a run. Either the run stops before it has changed
  * the database, or the second cluster is a critical finding.
  *
- * @covers src/domain/diagnosis/database src/procedures/recover-quorum src/procedures/remove
+ * @covers src/procedures/recover-quorum src/procedures/remove
+ * @covers src/domain/diagnosis/rules/quorum.ts src/domain/diagnosis/rules/database.ts
+ * @covers src/domain/diagnosis/rules/links.ts src/domain/diagnosis/rules/certificates.ts src/domain/diagnosis/shared/voters.ts
  */
 import { afterEach, describe, expect, test } from 'vitest';
 import { powerOn } from '../../../src/simulator/model/reboot.ts';

@@ -1,4 +1,4 @@
-/** @covers commands src/app src/chat src/planner src/procedures src/adapters/discord */
+/** @covers commands src/app src/chat src/advice src/planner src/procedures src/adapters/discord */
 import { test } from 'vitest';
 import { listJourneys } from './journeys.ts';
 import { runJourney } from './team.ts';

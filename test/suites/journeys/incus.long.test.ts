@@ -1,7 +1,7 @@
 /**
  * The journeys on Debian's Incus. The front ends take turns, because the other files cover their differences.
  *
- * @covers commands src/app src/chat src/planner src/procedures src/*packaging*
+ * @covers commands src/app src/chat src/advice src/planner src/procedures src/*packaging*
  */
 import { test } from 'vitest';
 import { INCUS_JOURNEYS } from './journeys.ts';

@@ -1,7 +1,7 @@
 /**
  * Injects one fault at a time into real LXD daemons, and follows the advice of `status` until the cluster is healthy.
  *
- * @covers src/domain/diagnosis src/planner src/text/shell-commands.ts
+ * @covers src/domain/diagnosis src/advice src/planner src/text/shell-commands.ts
  */
 import { execFile } from 'node:child_process';
 import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';

@@ -2,7 +2,7 @@
  * States in which advice or a plan could do harm, on real members in `restricted` mode. Each test does exactly what
  * Lockstep prints, and reads the result on the members.
  *
- * @covers commands/evacuate.ts src/domain/maintenance src/planner/remediation src/procedures/evacuate
+ * @covers commands/evacuate.ts src/domain/maintenance src/advice src/procedures/evacuate
  */
 import { readFile } from 'node:fs/promises';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest';

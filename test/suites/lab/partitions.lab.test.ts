@@ -1,8 +1,10 @@
 /**
  * Partitions of real members, judged by database writes. `npm run partitions` plays any seed.
  *
- * @covers src/domain/diagnosis/shared/cluster-view.ts src/domain/diagnosis/database src/domain/maintenance/predict-stop.ts
- * @covers src/lxd/member/probe/connectivity.sh src/planner/remediation/disruptive-steps.ts
+ * @covers src/domain/diagnosis/shared/cluster-view.ts src/domain/maintenance/predict-stop.ts
+ * @covers src/domain/diagnosis/rules/quorum.ts src/domain/diagnosis/rules/database.ts
+ * @covers src/domain/diagnosis/rules/links.ts src/domain/diagnosis/rules/certificates.ts src/domain/diagnosis/shared/voters.ts
+ * @covers src/lxd/member/probe/connectivity.sh src/advice/disruptive-steps.ts
  */
 import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest';
 import { expectClusterRecovered } from '../../support/lab/assertions.ts';

@@ -1,7 +1,10 @@
 /**
  * When monitoring calls a problem on real members over: with instances that die, and while Lockstep cannot see them.
  *
- * @covers src/app/problems src/app/watch src/domain/problems src/domain/watch src/domain/diagnosis/sight src/lxd/member/probe
+ * @covers src/app/problems src/app/watch src/domain/problems src/domain/watch src/lxd/member/probe
+ * @covers src/domain/diagnosis/problem-sources.ts src/domain/diagnosis/shared/sources.ts
+ * @covers src/domain/diagnosis/shared/unread-sources.ts src/domain/diagnosis/shared/load-excuse.ts
+ * @covers src/domain/diagnosis/shared/symptom-age.ts
  */
 import { readFileSync } from 'node:fs';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';

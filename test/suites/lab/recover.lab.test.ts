@@ -2,7 +2,7 @@
  * Recoveries through the console on real daemons, including the approval rules and the side effects that must not
  * occur. Reported results are verified by reading database rows, processes and files on the members.
  *
- * @covers commands/recover.ts src/lxd/*healing* src/lxd/*patch* src/planner src/procedures/recover
+ * @covers commands/recover.ts src/lxd/*healing* src/lxd/*patch* src/advice src/planner src/procedures/recover
  * @covers src/procedures/shared
  */
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';

@@ -1,7 +1,9 @@
 /**
  * A storage pool on a small file system of its own fills up and is cleared, while a console monitors real members.
  *
- * @covers src/domain/diagnosis/storage src/lxd/member/probe/pools.sh src/probe/pool-readings.ts
+ * @covers src/domain/diagnosis/rules/storage.ts src/domain/diagnosis/rules/disks.ts src/domain/diagnosis/shared/pool*
+ * @covers src/domain/diagnosis/shared/disk-space.ts src/domain/diagnosis/shared/zfs-module.ts
+ * @covers src/lxd/member/probe/pools.sh src/probe/pool-readings.ts
  */
 import { spawn } from 'node:child_process';
 import { appendFile } from 'node:fs/promises';

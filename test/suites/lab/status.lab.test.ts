@@ -2,7 +2,7 @@
  * Checks the diagnosis of every scenario through the console.
  *
  * @covers commands/explain.ts commands/status.ts src/domain/diagnosis src/lxd/data src/lxd/member/probe src/lxd/parse
- * @covers src/planner src/probe
+ * @covers src/advice src/planner src/probe
  */
 import { afterAll, afterEach, beforeAll, test } from 'vitest';
 import { cleanUpTest } from '../../support/lab/cluster.ts';

@@ -2,7 +2,7 @@
  * Work that stops halfway on real members, in `restricted` mode. An operator does only what `status` says, and every
  * result is read on the members.
  *
- * @covers src/domain/diagnosis src/planner/remediation src/procedures/restart src/lxd/member/probe/queries.sh
+ * @covers src/domain/diagnosis src/advice src/procedures/restart src/lxd/member/probe/queries.sh
  */
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { openDatabase } from '../../../src/adapters/sqlite/driver.ts';

@@ -1,7 +1,7 @@
 /**
  * Monitoring with a real Ceph and real OVN database servers on the members. LXD only has the record of a Ceph pool.
  *
- * @covers src/domain/cluster/services.ts src/domain/diagnosis/host/services.ts src/lxd/member/probe/services.sh src/lxd/parse/services.ts
+ * @covers src/domain/cluster/services.ts src/domain/diagnosis/rules/services.ts src/lxd/member/probe/services.sh src/lxd/parse/services.ts
  * @covers src/text/dead-host-commands.ts
  */
 import { randomUUID } from 'node:crypto';

@@ -2,8 +2,11 @@
  * Pools of ZFS, LVM and Btrfs fail on a real kernel. Each test checks the finding, follows the printed advice, writes in the
  * container, and only then expects the all-clear. With LXD, a login has no storage tools, as with the snap.
  *
- * @covers src/domain/diagnosis/storage src/lxd/member/probe/pools.sh src/lxd/member/probe/mounts.sh src/lxd/parse/pools.ts
- * @covers src/lxd/parse/mounts.ts src/planner/remediation/steps/storage.ts src/text/storage-commands.ts
+ * @covers src/domain/diagnosis/rules/storage.ts src/domain/diagnosis/rules/disks.ts src/domain/diagnosis/shared/pool*
+ * @covers src/domain/diagnosis/shared/disk-space.ts src/domain/diagnosis/shared/zfs-module.ts
+ * @covers src/lxd/member/probe/pools.sh src/lxd/member/probe/mounts.sh src/lxd/parse/pools.ts
+ * @covers src/lxd/parse/mounts.ts src/text/storage-commands.ts
+ * @covers src/advice/findings/storage.ts src/advice/findings/disks.ts src/advice/shared/free-space.ts
  */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { PROBE_TIMEOUT_MS } from '../../../src/probe/prober.ts';

@@ -17,7 +17,7 @@ import type { ClusterConfig } from '../../../src/domain/observation/cluster-conf
 import { isProbeIncomplete, isRefusalInconclusive } from '../../../src/planner/inconclusive.ts';
 import { planRecovery } from '../../../src/planner/index.ts';
 import { listRefusalCodes } from '../../../src/planner/planner-result.ts';
-import { diagnose } from '../../../src/planner/triage.ts';
+import { diagnose } from '../../../src/advice/triage.ts';
 import { logPatterns, releaseTable } from '../../../src/lxd/data/index.ts';
 import { STEP_TYPES } from '../../../src/lxd/steps.ts';
 import type { ChatPort } from '../../../src/ports/chat.ts';

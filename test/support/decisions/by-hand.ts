@@ -5,7 +5,7 @@ import type { ManualStep } from '../../../src/domain/remediation/shell-command.t
 import type { ClusterObservation } from '../../../src/domain/observation/observation.ts';
 import { findBlockers, getRules } from '../../../src/procedures/index.ts';
 import { buildPlannerContext, type PlannerContext } from '../../../src/procedures/shared/planner-context.ts';
-import { diagnose } from '../../../src/planner/triage.ts';
+import { diagnose } from '../../../src/advice/triage.ts';
 import { aPlanInput } from './planning.ts';
 import { RELEASES } from '../observation/releases.ts';
 

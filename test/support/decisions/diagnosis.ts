@@ -1,14 +1,14 @@
 /** Helpers that diagnose the cluster described by a spec and select findings from the result. */
 import { formatShellCommand } from '../../../src/text/shell-commands.ts';
-import { buildAdviceContext, diagnose } from '../../../src/planner/triage.ts';
-import { buildRemediationList } from '../../../src/planner/remediation/remediation-list.ts';
+import { buildAdviceContext, diagnose } from '../../../src/advice/triage.ts';
+import { buildRemediationList } from '../../../src/advice/remediation-list.ts';
 import { formatInstructions } from '../../../src/chat/views/remediation.ts';
 import { findNextStep, type RemediationStep } from '../../../src/domain/remediation/remediation-step.ts';
 import type { FindingKind } from '../../../src/domain/finding/finding-kinds.ts';
 import type { Evidence, Finding } from '../../../src/domain/finding/finding.ts';
 import type { ClusterObservation } from '../../../src/domain/observation/observation.ts';
 import { formatEvidence } from '../../../src/messages/evidence.ts';
-import { formatFindingCause, formatFindingTitle } from '../../../src/messages/findings/index.ts';
+import { formatFindingCause, formatFindingTitle } from '../../../src/advice/finding-advice.ts';
 import type { ObservationSpec } from '../observation/observation-spec.ts';
 import { buildObservation } from '../observation/observation.ts';
 import { RELEASES } from '../observation/releases.ts';

@@ -20,10 +20,10 @@ import type { ClusterObservation } from '../../../src/domain/observation/observa
 import type { Plan } from '../../../src/domain/plan/plan.ts';
 import type { PlanInput } from '../../../src/planner/index.ts';
 import type { PlannerResult } from '../../../src/planner/planner-result.ts';
-import { diagnose } from '../../../src/planner/triage.ts';
+import { diagnose } from '../../../src/advice/triage.ts';
 import { formatCheckReason } from '../../../src/messages/check-reasons.ts';
 import { formatEvidence } from '../../../src/messages/evidence.ts';
-import { formatFindingCause, formatFindingTitle } from '../../../src/messages/findings/index.ts';
+import { formatFindingCause, formatFindingTitle } from '../../../src/advice/finding-advice.ts';
 import { formatPlannerResult } from '../../../src/messages/planner-result.ts';
 import { formatPlan } from '../../../src/messages/plans/index.ts';
 import { formatStageTitle } from '../../../src/messages/plans/stages.ts';

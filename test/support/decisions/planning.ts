@@ -10,7 +10,7 @@ import type { Plan } from '../../../src/domain/plan/plan.ts';
 import type { PlanResult } from '../../../src/domain/remediation/plan-result.ts';
 import { planRecovery, type PlanInput } from '../../../src/planner/index.ts';
 import type { PlannerResult } from '../../../src/planner/planner-result.ts';
-import { diagnose } from '../../../src/planner/triage.ts';
+import { diagnose } from '../../../src/advice/triage.ts';
 import { STEP_TYPES } from '../../../src/lxd/steps.ts';
 import { formatPlannerResult } from '../../../src/messages/planner-result.ts';
 import { formatPlan, type PlanText } from '../../../src/messages/plans/index.ts';

@@ -1,5 +1,5 @@
 /** Advances a record of problems without a store. */
-import { diagnose } from '../../../src/planner/triage.ts';
+import { diagnose } from '../../../src/advice/triage.ts';
 import { RELEASES } from '../observation/releases.ts';
 import { applyProbe } from '../../../src/app/problems/record-probe.ts';
 import { aCluster } from '../observation/cluster.ts';

@@ -5,7 +5,7 @@
 import type { Diagnosis } from '../../../src/domain/diagnosis/types.ts';
 import type { ClusterListEntry, ClusterObservation } from '../../../src/domain/observation/observation.ts';
 import type { Plan } from '../../../src/domain/plan/plan.ts';
-import { diagnose } from '../../../src/planner/triage.ts';
+import { diagnose } from '../../../src/advice/triage.ts';
 import { verifyFinalState, type UnmetCondition, type VerifyHistory } from '../../../src/domain/verification/index.ts';
 import { STEP_TYPES } from '../../../src/lxd/steps.ts';
 import { formatVerificationFailure } from '../../../src/messages/runs/verification.ts';

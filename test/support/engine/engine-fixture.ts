@@ -11,7 +11,7 @@ import type { RollbackTarget } from '../../../src/domain/plan/effects.ts';
 import type { Plan } from '../../../src/domain/plan/plan.ts';
 import { planRecovery } from '../../../src/planner/index.ts';
 import { planOperation } from '../../../src/planner/plan-operation.ts';
-import { diagnose } from '../../../src/planner/triage.ts';
+import { diagnose } from '../../../src/advice/triage.ts';
 import { createRun } from '../../../src/domain/run/new-run.ts';
 import type { ApprovalRecord, Run } from '../../../src/domain/run/run.ts';
 import type { RunnerDeps } from '../../../src/engine/deps.ts';

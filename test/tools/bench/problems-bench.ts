@@ -1,5 +1,5 @@
 /** Measures how the time to advance the record of problems grows with the number of instances. */
-import { diagnose } from '../../../src/planner/triage.ts';
+import { diagnose } from '../../../src/advice/triage.ts';
 import { buildObservation, NOW, UNREACHABLE } from '../../support/observation/observation.ts';
 import { RELEASES } from '../../support/observation/releases.ts';
 import { type Contestant, formatRatio, measureInTurns, printComparison } from './stats.ts';

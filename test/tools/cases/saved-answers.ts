@@ -2,8 +2,8 @@
 import { z } from 'zod';
 import { explanationData } from '../../../src/chat/views/explanation.ts';
 import { logPatterns, releaseTable as releases } from '../../../src/lxd/data/index.ts';
-import { buildReportedTriage } from '../../../src/planner/remediation/adapt-advice.ts';
-import { diagnose } from '../../../src/planner/triage.ts';
+import { buildReportedTriage } from '../../../src/advice/adapt-advice.ts';
+import { diagnose } from '../../../src/advice/triage.ts';
 import { parseAnswer } from '../../../src/probe/prober.ts';
 import { SAVED_ANSWERS_FORMAT } from '../../../src/probe/saved-answers.ts';
 

@@ -1,7 +1,7 @@
 /**
  * Plays the gallery's incidents, and checks what a reader of the channel and its thread sees on each platform.
  *
- * @covers src/app/incident src/app/watch src/chat src/messages
+ * @covers src/advice src/app/incident src/app/watch src/chat src/messages
  */
 import { beforeAll, describe, expect, test } from 'vitest';
 import { findIncidentThread, formatTranscript, type Screen, type ShownFile } from './conversation-screens.ts';

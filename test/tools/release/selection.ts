@@ -24,7 +24,7 @@ const SIMULATED: Selection = {
     'test/app/safety.sampled.test.ts': WHOLE,
     'test/domain/diagnosis/properties.sampled.test.ts': WHOLE,
     'test/engine/model/runs.sampled.test.ts': WHOLE,
-    'test/planner/remediation-properties.sampled.test.ts': WHOLE,
+    'test/advice/remediation-properties.sampled.test.ts': WHOLE,
     'test/app/fleet/ordinary-changes.long.test.ts': WHOLE,
     'test/app/fleet/shared-outage.long.test.ts': WHOLE,
     'test/tools/gallery/conversations.long.test.ts': WHOLE,

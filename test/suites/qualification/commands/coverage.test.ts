@@ -82,13 +82,16 @@ test('every flag that a command reads counts as a variant', () => {
   expect(unlisted).toEqual([]);
 });
 
-test('the text of a finding has no sudo, except where it reports that sudo failed', () => {
-  const folder = join(SOURCE, 'messages/findings');
-  const lines = readdirSync(folder).flatMap((name) => readFileSync(join(folder, name), 'utf8').split('\n'));
+test('the text of a finding has no sudo, except where it reports that sudo failed or names the setting', () => {
+  const lines = [join(SOURCE, 'advice/findings'), join(SOURCE, 'advice/shared')]
+    .flatMap((folder) => readdirSync(folder).flatMap((name) => readFileSync(join(folder, name), 'utf8').split('\n')))
+    .filter((line) => !/^\s*\/?\*/.test(line));
   expect(lines.length).toBeGreaterThan(1000);
   expect(
     lines.filter((line) =>
-      /\bsudo\b/.test(line.replaceAll(/'sudo-refused'|[Pp]asswordless sudo|sudo is not installed/g, '')),
+      /\bsudo\b/.test(
+        line.replaceAll(/'sudo-refused'|[Pp]asswordless sudo|sudo is not installed|"sudo: (?:true|false)"/g, ''),
+      ),
     ),
   ).toEqual([]);
 });

@@ -1,0 +1,86 @@
+/** What Lockstep says and advises about a host's clock, cluster address, LXCFS and due reboots. */
+import type { HostParams } from '../../domain/finding/kinds/host.ts';
+import { draftManual, withTypedCommand } from '../shared/step-drafts.ts';
+import { formatReported, inflect, joinSentences, listTruncated } from '../../text/grammar.ts';
+import type { AdviceTable } from '../shared/advice-table.ts';
+import { draftAddressRepair, draftNameRepair } from '../shared/broken-links.ts';
+import { formatClockDistance } from '../shared/phrases.ts';
+
+export const HOST_ADVICE: AdviceTable<keyof HostParams> = {
+  'clock-skew': {
+    describe: ({ members, says }, pkg) => {
+      if (says.of === 'logged') {
+        return {
+          title: `Clock skew reported by ${pkg.product} on ${listTruncated(members)}`,
+          cause:
+            `${pkg.product} logged that its clock differs from the leader's by more than 5 s, and Lockstep could not measure the clock itself. ` +
+            `Heartbeat ages are unreliable until the clocks agree.`,
+        };
+      }
+      const offsets = says.offsets.map(({ member, offsetMs }) => `${member} ${formatClockOffset(offsetMs)}`);
+      const reference = says.of === 'members' ? 'between members' : 'from the Lockstep host';
+      return {
+        title: `Clock skew of more than 5 s ${reference}: ${listTruncated(offsets)}`,
+        cause:
+          `The clock on ${listTruncated(members)} differs from the clock on the Lockstep host. ` +
+          (says.isCutOff
+            ? `By that clock the cluster certificate is not valid, so ${pkg.product} there cannot connect to the other members. `
+            : '') +
+          `${pkg.product} compares timestamps between members to decide which are alive, so clock skew can make a healthy member appear offline and puts log lines out of order. ` +
+          `A recovery with a deadline could also expire immediately, so Lockstep makes no changes until the clocks agree.`,
+      };
+    },
+    steps: ({ members, names }) =>
+      draftManual('sync-clocks', members, `Synchronize the clock on ${names} with NTP`, 'clock'),
+  },
+  'address-missing': {
+    describe: ({ members, says: { of, address } }, pkg) => {
+      const names = listTruncated(members);
+      return {
+        title:
+          of === 'missing'
+            ? `${names} no longer has its cluster address ${formatReported(address)}`
+            : `The cluster address of ${names}, ${formatReported(address)}, does not resolve there`,
+        cause:
+          `The other members know ${names} only by this address, and ${pkg.product} cannot listen on it. ` +
+          (of === 'missing'
+            ? `The interface may be down, or DHCP may have assigned another address.`
+            : `Its name is neither in DNS nor in /etc/hosts.`),
+      };
+    },
+    steps: ({ members, says }, context) =>
+      says.of === 'missing' ? draftAddressRepair(context, members) : draftNameRepair(members),
+  },
+  'lxcfs-dead': {
+    describe: ({ members }, pkg) => ({
+      title: `LXCFS is down on ${listTruncated(members)} while instances are running`,
+      cause:
+        `LXCFS, which gives containers their own view of memory and load, was terminated while instances were running. This happens when ${pkg.product} is stopped during a failed start. ` +
+        `Containers on ${listTruncated(members)} get "Transport endpoint is not connected" when they read /proc/meminfo. ` +
+        `The only fix is to restart those containers. Virtual machines are not affected.`,
+    }),
+    steps: ({ members, names }) =>
+      draftManual('restart-containers', members, `Schedule a restart of the containers on ${names}`),
+  },
+  'reboot-due': {
+    describe: ({ members, says: { kernels = [], isFlagged = false } }, pkg) => ({
+      title: `A reboot is due on ${listTruncated(members)}`,
+      cause: joinSentences(
+        kernels.length === 0 ? null : `Kernel ${listTruncated(kernels)} was installed after the last boot.`,
+        isFlagged ? 'A package update has created /var/run/reboot-required.' : null,
+        kernels.length > 0 || isFlagged
+          ? null
+          : 'A snap change takes effect at the next boot, usually because it installed a new kernel.',
+        `This does not block ${pkg.product} or a recovery. A reboot interrupts the instances on ${inflect(members.length, 'that member', 'those members')}.`,
+      ),
+    }),
+    steps: ({ members, names }, context) =>
+      withTypedCommand(context, draftManual('reboot-host', members, `Reboot ${names} when convenient`), 'reboot', {
+        needed: true,
+      }),
+  },
+};
+
+function formatClockOffset(offsetMs: number): string {
+  return `${formatClockDistance(offsetMs)} ${offsetMs < 0 ? 'behind' : 'ahead'}`;
+}

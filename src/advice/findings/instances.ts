@@ -1,0 +1,214 @@
+/** What Lockstep says and advises about instances that are down, run twice or run on the wrong member. */
+import { hasDatabase } from '../../domain/cluster/liveness.ts';
+import { MAX_OPERATION_MS } from '../../domain/cluster/operations.ts';
+import { type MemberName, memberNames } from '../../domain/common/ids.ts';
+import type { InstancesParams, MisplacedCopy } from '../../domain/finding/kinds/instances.ts';
+import type { ManualStep } from '../../domain/remediation/shell-command.ts';
+import { buildPart, draftFix, draftManual, draftSymptom, draftWait, type StepDraft } from '../shared/step-drafts.ts';
+import { runOn } from '../../procedures/shared/manual-commands.ts';
+import { formatReported, inflect, listAll, listTruncated } from '../../text/grammar.ts';
+import { formatInstances, formatProcessName } from '../../text/stop-gate.ts';
+import type { AdviceTable } from '../shared/advice-table.ts';
+import { draftRestore } from '../shared/membership-steps.ts';
+
+/** The stop hook of a copy ignores where the instance is recorded. */
+const EPHEMERAL_WARNING = 'For an ephemeral instance, power off, because a kill would delete it';
+
+type Instances = readonly Pick<MisplacedCopy, 'member' | 'name'>[];
+
+export const INSTANCES_ADVICE: AdviceTable<keyof InstancesParams> = {
+  'instance-duplicated': {
+    describe: ({ members, says: { copies, count } }) => {
+      const hosts = listTruncated([...new Set([...copies.flatMap(({ other }) => other ?? []), ...members])]);
+      return {
+        title: `${formatInstances(copies, count)} ${inflect(count, 'runs', 'run')} on more than one member: ${hosts}`,
+        cause:
+          `On shared storage, both copies write to the same volume, which corrupts it. ` +
+          `This happens when an instance is moved off a member that is only cut off, for example by automatic healing. Check the file system of each affected instance afterward.`,
+      };
+    },
+    steps: ({ members, names, product, says: { of, copies, count } }, context) => {
+      if (of === 'decided' || !hasDatabase(context)) {
+        const action =
+          of === 'decided'
+            ? `Kill the ${inflect(count, 'copy', 'copies')}`
+            : `The database cannot be read, and if you keep the wrong copy, ${product} starts the other one again. Kill all copies`;
+        const text = `${action} of ${formatInstances(copies, count)} on ${names} now or power ${names} off, because a clean shutdown would write to the volume. ${EPHEMERAL_WARNING}`;
+        return {
+          ...draftFix('stop-instance-copy', members, text, []),
+          ...withParts(listKills(copies, members, 'Kill', true)),
+        };
+      }
+      const text = `Choose which copy of ${formatInstances(copies, count)} to keep, and kill the others or power their hosts off. ${EPHEMERAL_WARNING}`;
+      const choices = listKills(copies, members, 'Only if it is not the copy to keep, kill', true);
+      return { ...draftManual('stop-instance-copy', members, text), choices };
+    },
+  },
+  'instance-stray': {
+    describe: ({ members, says: { of, copies, count } }, pkg) => {
+      const names = listTruncated(members);
+      const subject = `${formatInstances(copies, count)} ${inflect(count, 'runs', 'run')} on ${names}`;
+      const them = inflect(count, 'it', 'them');
+      if (of === 'evacuated') {
+        return {
+          title: `${subject}, which ${inflect(members.length, 'is', 'are')} evacuated`,
+          cause: `Whatever runs on an evacuated member stops with its host, and ${pkg.product} cannot evacuate a member twice. The evacuation failed halfway, or an instance arrived during it.`,
+        };
+      }
+      if (of === 'unrecorded') {
+        return {
+          title: `${subject}, but the cluster has no record of ${them}`,
+          cause: `${pkg.product} cannot stop, move or back up an instance that is not in its database, and does not start it again. The record is lost if a member is removed by force or the database goes back to an earlier state.`,
+        };
+      }
+      const homes = listTruncated([...new Set(copies.map(({ other }) => formatReported(other ?? '')))]);
+      return {
+        title: `${subject}, but the cluster records ${them} on ${homes}`,
+        cause: `${pkg.product} does not know about ${inflect(count, 'this copy', 'these copies')}. A start on ${homes} would run a second one on the same volume, which corrupts it.`,
+      };
+    },
+    steps: ({ members, names, says: { of, copies, count } }, { reached }) => {
+      const [instances, them] = [formatInstances(copies, count), inflect(count, 'it', 'them')];
+      if (of === 'evacuated')
+        return draftRestore(
+          members,
+          `Move ${instances} to another member, or else restore ${names} and evacuate again`,
+        );
+      if (of === 'unrecorded') {
+        return {
+          ...draftManual(
+            'investigate',
+            members,
+            `Import ${instances} on ${names} again, or shut ${them} down from the inside`,
+          ),
+          choices: [
+            buildPart(`To import ${them}, answer the questions of this command`, members, { of: 'import-instances' }),
+          ],
+        };
+      }
+      const text = `Shut ${instances} on ${names} down from the inside or kill ${them}, and start ${them} only once status no longer reports ${them} there`;
+      const links = reached.flatMap(({ member }) => {
+        const own = copies.flatMap((one) => (one.other === member ? [{ ...one, of: 'link-instance' } as const] : []));
+        return own.length === 0
+          ? []
+          : buildPart(`Link the volume of ${formatNames(own)} on ${member}`, [member], ...own);
+      });
+      const parts = [...links, ...listKills(copies, members, 'Unless already shut down, kill', false)];
+      return { ...draftManual('stop-instance-copy', members, text), ...withParts(parts) };
+    },
+  },
+  'instance-unverified': {
+    describe: ({ members, says: { of, instances, count } }) => ({
+      title: `${formatInstances(instances, count)} ${inflect(count, 'runs', 'run')} on ${listTruncated(members)}, and may be migrating`,
+      cause:
+        `${of === 'moving' ? 'A move is in progress there, but the cluster database does not say of which instance' : 'The instance records and running operations could not be read'}. ` +
+        'Lockstep therefore cannot rule out a second copy, which would corrupt a shared volume. It refuses evacuations, restores and reboots until it can.',
+    }),
+    steps: ({ members, says }) =>
+      says.of === 'moving' ? draftMoveWait(members, 'Wait for the move to end') : draftWait(members),
+  },
+  'instance-left-stopped': {
+    describe: ({ says: { run, instances, count, paused } }, pkg) => {
+      const them = inflect(count, 'it', 'them');
+      return {
+        title: `${formatInstances(instances, count)} ${inflect(count, 'was', 'were')} left stopped by run ${run}`,
+        cause:
+          `${inflect(count, 'It was', 'They were')} running before that run, which ${paused === undefined ? 'ended early' : 'is paused'}, and ${pkg.product} will not start ${them} by itself. ` +
+          `This warning ends once an instance has been seen running or is deleted${paused === undefined ? ', and otherwise after 7 days' : ''}.`,
+      };
+    },
+    steps: ({ members, names, says: { run, instances, count, paused } }) => {
+      const subject = formatInstances(instances, count);
+      if (paused?.canStart === false) {
+        const text = `Resume or abort run ${run}, and do not start ${subject} during a move or while ${names} ${inflect(members.length, 'is', 'are')} evacuated or offline`;
+        return draftManual('follow-run', members, text);
+      }
+      return draftFix('start-instance', members, `Start ${subject}`, listStarts(instances));
+    },
+  },
+  'instance-down': {
+    describe: ({ members, says: { instances, count, obstacle, isUnconfirmed } }, pkg) => {
+      const subject = `${formatInstances(instances, count)} ${inflect(count, 'is', 'are')}`;
+      const record = `${pkg.product} last recorded ${inflect(count, 'it as running, but it has', 'them as running, but they have')} no process.`;
+      if (isUnconfirmed === true && obstacle !== 'evacuated') {
+        return {
+          title: `${subject} stopped on ${listTruncated(members)}, although recorded as running`,
+          cause:
+            `${record} Lockstep has not seen ${inflect(count, 'it', 'them')} run. An instance that was killed or not started after a boot looks like this, ` +
+            `but so does one that was imported from a backup or restored from a snapshot. An imported copy has the MAC address of its original.`,
+        };
+      }
+      return {
+        title: `${subject} down on ${listTruncated(members)}`,
+        cause: `${record} This happens if an instance is killed, or is not started after its host returns. To keep one stopped, set its volatile.last_state.power to STOPPED.`,
+      };
+    },
+    steps: ({ members, names, says: { instances, count, obstacle, isUnconfirmed } }, context) => {
+      const subject = formatInstances(instances, count);
+      if (obstacle === 'moving') return draftMoveWait(members, `Wait for the move to end before you start ${subject}`);
+      if (obstacle === 'evacuated') {
+        const isBlocked = context.input.diagnosis.findings.some(
+          (one) => one.kind === 'evacuation-unfinished' && one.says.of !== 'evacuation',
+        );
+        const restore = draftRestore(members, `Restore ${names}, which starts ${subject}`);
+        return { ...restore, isPreferred: true, ...(isBlocked && { isSymptom: true }) };
+      }
+      if (obstacle === null && isUnconfirmed === true) return draftStartDecision(members, subject, instances);
+      if (obstacle === null) return draftFix('start-instance', members, `Start ${subject}`, listStarts(instances));
+      const unread = listTruncated(memberNames(context.members.filter((one) => one.instances === null)));
+      return {
+        ...draftManual(
+          'start-instance',
+          members,
+          `Before you start ${subject}, make sure that no copy runs on ${unread}`,
+        ),
+        choices: [{ text: 'Only if none does', commands: listStarts(instances) }],
+      };
+    },
+  },
+};
+
+function withParts(byHand: readonly ManualStep[]): Pick<StepDraft, 'byHand' | 'commands'> {
+  return { byHand, commands: byHand.flatMap(({ commands }) => commands) };
+}
+
+function listKills(
+  copies: readonly MisplacedCopy[],
+  members: readonly MemberName[],
+  verb: string,
+  isShared: boolean,
+): ManualStep[] {
+  return members.flatMap((member) => {
+    const own = copies.flatMap((one) =>
+      one.member === member ? [{ ...one, of: 'kill-instance', isShared } as const] : [],
+    );
+    const release = { of: 'release-volumes', names: own.map(({ name }) => name), isShared } as const;
+    const text = `${verb} ${formatNames(own)} on ${member}, and release what stays mounted there`;
+    return own.length === 0 ? [] : buildPart(text, [member], ...own, release);
+  });
+}
+
+/** The list is never truncated, because it stands above destructive commands. */
+function formatNames(copies: readonly MisplacedCopy[]): string {
+  return listAll(copies.map(({ name }) => formatProcessName(name)));
+}
+
+function draftMoveWait(members: readonly MemberName[], text: string): StepDraft {
+  const instead = draftSymptom(members, 'See with the operations command which instances are being moved');
+  return draftWait(members, text, { afterMs: MAX_OPERATION_MS, instead });
+}
+
+function listStarts(instances: Instances): StepDraft['commands'] {
+  return instances.flatMap(({ member, name }) => runOn([member], { of: 'start-instance', name }));
+}
+
+function draftStartDecision(members: readonly MemberName[], subject: string, instances: Instances): StepDraft {
+  const stops = instances.flatMap(({ member, name }) => runOn([member], { of: 'record-stopped', name }));
+  return {
+    ...draftManual('start-instance', members, `Find out whether ${subject} should run`),
+    choices: [
+      { text: 'Start each one that should', commands: listStarts(instances) },
+      { text: 'Record any other as stopped', commands: stops },
+    ],
+  };
+}
