@@ -3,17 +3,17 @@
  * The command-line entry point. The first argument after any global options selects a command, and only that command's
  * code is loaded. This file sets the exit code and reports any error that the command did not catch.
  */
-import { printStderr, USAGE_EXIT } from './cli/usage-error.ts';
-import { splitArguments, type SplitArguments } from './cli/command-syntax.ts';
-import type { QueryName } from './cli/query.ts';
-import { readVersion } from './cli/installation.ts';
+import { printStderr, USAGE_EXIT } from './cli/shared/usage-error.ts';
+import { splitArguments, type SplitArguments } from './cli/help/command-syntax.ts';
+import type { QueryName } from './cli/query/query.ts';
+import { readVersion } from './cli/shared/installation.ts';
 import { formatCrashLines } from './messages/cli/crash.ts';
 import { isCliCommandName, type CliCommandName } from './messages/cli/manual.ts';
 
 type CliCommand = (args: readonly string[]) => Promise<number>;
 
 async function loadQuery(name: QueryName): Promise<CliCommand> {
-  const { queryCommand } = await import('./cli/query-command.ts');
+  const { queryCommand } = await import('./cli/query/query-command.ts');
   return (args) => queryCommand(name, args);
 }
 
@@ -22,7 +22,7 @@ async function loadQuery(name: QueryName): Promise<CliCommand> {
  * the running service.
  */
 const LOADERS: Readonly<Record<CliCommandName, () => Promise<CliCommand>>> = {
-  init: async () => (await import('./cli/init-command.ts')).initCommand,
+  init: async () => (await import('./cli/init/init-command.ts')).initCommand,
   status: () => loadQuery('status'),
   explain: () => loadQuery('explain'),
   members: () => loadQuery('members'),
@@ -34,21 +34,21 @@ const LOADERS: Readonly<Record<CliCommandName, () => Promise<CliCommand>>> = {
   'ok-to-stop': () => loadQuery('ok-to-stop'),
   runs: () => loadQuery('runs'),
   timeline: () => loadQuery('timeline'),
-  console: async () => (await import('./cli/console-command.ts')).consoleCommand,
-  demo: async () => (await import('./cli/demo-command.ts')).demoCommand,
-  start: async () => (await import('./cli/start-command.ts')).startCommand,
-  register: async () => (await import('./cli/register-command.ts')).registerCommand,
-  config: async () => (await import('./cli/config-command.ts')).configCommand,
-  doctor: async () => (await import('./cli/doctor-command.ts')).doctorCommand,
-  reload: async () => (await import('./cli/reload-command.ts')).reloadCommand,
-  trust: async () => (await import('./cli/trust-command.ts')).trustCommand,
-  'member-setup': async () => (await import('./cli/member-setup-command.ts')).memberSetupCommand,
-  audit: async () => (await import('./cli/audit-command.ts')).auditCommand,
-  archive: async () => (await import('./cli/archive-command.ts')).archiveCommand,
-  backup: async () => (await import('./cli/backup-command.ts')).backupCommand,
-  restore: async () => (await import('./cli/backup-command.ts')).restoreCommand,
-  rehearsal: async () => (await import('./cli/rehearsal-command.ts')).rehearsalCommand,
-  completion: async () => (await import('./cli/completion-command.ts')).completionCommand,
+  console: async () => (await import('./cli/console/console-command.ts')).consoleCommand,
+  demo: async () => (await import('./cli/console/demo-command.ts')).demoCommand,
+  start: async () => (await import('./cli/service/start-command.ts')).startCommand,
+  register: async () => (await import('./cli/admin/register-command.ts')).registerCommand,
+  config: async () => (await import('./cli/admin/config-command.ts')).configCommand,
+  doctor: async () => (await import('./cli/admin/doctor-command.ts')).doctorCommand,
+  reload: async () => (await import('./cli/service/reload-command.ts')).reloadCommand,
+  trust: async () => (await import('./cli/admin/trust-command.ts')).trustCommand,
+  'member-setup': async () => (await import('./cli/member-setup/member-setup-command.ts')).memberSetupCommand,
+  audit: async () => (await import('./cli/records/audit-command.ts')).auditCommand,
+  archive: async () => (await import('./cli/records/archive-command.ts')).archiveCommand,
+  backup: async () => (await import('./cli/records/backup-command.ts')).backupCommand,
+  restore: async () => (await import('./cli/records/backup-command.ts')).restoreCommand,
+  rehearsal: async () => (await import('./cli/console/rehearsal-command.ts')).rehearsalCommand,
+  completion: async () => (await import('./cli/help/completion-command.ts')).completionCommand,
 };
 
 const HELP: ReadonlySet<string> = new Set(['help', '--help', '-h']);
@@ -61,16 +61,16 @@ async function main({ name, args }: SplitArguments): Promise<number> {
     return 0;
   }
   if (name === undefined) return help(undefined, USAGE_EXIT);
-  if (name === COMPLETE) return (await import('./cli/completion-command.ts')).completeCommand(args);
+  if (name === COMPLETE) return (await import('./cli/help/completion-command.ts')).completeCommand(args);
   if (HELP.has(name)) return help(splitArguments(args).name);
   if (args.some((arg) => arg !== 'help' && HELP.has(arg))) return help(name);
   if (isCliCommandName(name)) return (await LOADERS[name]())(args);
-  const exitCode = await (await import('./cli/service-command.ts')).serviceCommand(name, args);
-  return exitCode ?? (await import('./cli/help-command.ts')).reportUnknownCommand(name);
+  const exitCode = await (await import('./cli/console/service-command.ts')).serviceCommand(name, args);
+  return exitCode ?? (await import('./cli/help/help-command.ts')).reportUnknownCommand(name);
 }
 
 async function help(name: string | undefined, exitCode = 0): Promise<number> {
-  return (await import('./cli/help-command.ts')).helpCommand(name, exitCode);
+  return (await import('./cli/help/help-command.ts')).helpCommand(name, exitCode);
 }
 
 /** Flushes standard output and standard error, and then exits explicitly, so that a leaked handle cannot keep the process alive. */

@@ -10,6 +10,8 @@ import { build } from 'esbuild';
 
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 const [FOLDER = `${ROOT}dist/src/cli`, ...PROGRAMS] = process.argv.slice(2);
+/** The CLI's commands are each in a subfolder. Its chunks are too, so that a relative URL is the same in all bundled files. */
+const CHUNKS = PROGRAMS.length > 0 ? FOLDER : join(FOLDER, 'chunks');
 
 /**
  * Every command loads these two, which have some 150 modules. They remain dependencies, with their licenses. Zod's unused
@@ -27,7 +29,7 @@ const keepModuleUrls = {
     bundler.onLoad({ filter: /\.[jt]s$/ }, ({ path }) => {
       const isSource = path.endsWith('.ts');
       const compiled = isSource ? join(ROOT, 'dist', relative(ROOT, path)).replace(/ts$/, 'js') : path;
-      const url = `new URL(${JSON.stringify(relative(FOLDER, compiled))}, import.meta.url).href`;
+      const url = `new URL(${JSON.stringify(relative(CHUNKS, compiled))}, import.meta.url).href`;
       return { contents: readFileSync(path, 'utf8').replaceAll('import.meta.url', url), loader: isSource ? 'ts' : 'js' };
     });
   },
@@ -37,13 +39,13 @@ const listExternal = (bundled) =>
   Object.keys({ ...dependencies, ...optionalDependencies }).filter((name) => !bundled.includes(name));
 
 async function bundle(entryPoints) {
-  mkdirSync(FOLDER, { recursive: true });
-  for (const name of readdirSync(FOLDER)) if (/^(?:query-)?chunk-/.test(name)) rmSync(join(FOLDER, name));
+  mkdirSync(CHUNKS, { recursive: true });
+  for (const name of readdirSync(CHUNKS)) if (name.startsWith('chunk-')) rmSync(join(CHUNKS, name));
   await build({
     entryPoints,
     outdir: FOLDER,
     allowOverwrite: true,
-    chunkNames: 'chunk-[hash]',
+    chunkNames: join(relative(FOLDER, CHUNKS), 'chunk-[hash]'),
     bundle: true,
     splitting: true,
     format: 'esm',
@@ -70,11 +72,11 @@ const keepNativeModules = {
 };
 
 /**
- * `status` and the other read-only commands are one CommonJS script, whose bytecode `src/cli/compile-cache.ts` can keep.
+ * `status` and the other read-only commands are one CommonJS script, whose bytecode `src/cli/query/compile-cache.ts` can keep.
  * A module in it is still evaluated only when it is first needed.
  */
 async function bundleQueries() {
-  const [entry, script] = [join(FOLDER, 'query-command.js'), join(FOLDER, 'queries.cjs')];
+  const [entry, script] = [join(FOLDER, 'query/query-command.js'), join(FOLDER, 'query/queries.cjs')];
   await build({
     entryPoints: [entry],
     outfile: script,
@@ -104,10 +106,20 @@ export async function queryCommand(name, args) {
   writeFileSync(entry, loader);
 }
 
-const listEntries = (...commands) => commands.map((name) => join(FOLDER, `${name}-command.js`));
+const COMMANDS = [
+  'admin/doctor',
+  'console/console',
+  'console/demo',
+  'console/rehearsal',
+  'console/service',
+  'help/completion',
+  'help/help',
+  'init/init',
+  'service/start',
+];
 
 if (PROGRAMS.length > 0) await bundle(PROGRAMS);
 else {
-  await bundle(listEntries('console', 'start', 'service', 'help', 'completion', 'demo', 'doctor', 'init', 'rehearsal'));
+  await bundle(COMMANDS.map((name) => join(FOLDER, `${name}-command.js`)));
   await bundleQueries();
 }

@@ -11,7 +11,7 @@ import { createInbound } from '../../src/app/inbound/inbound.ts';
 import { formatCommandLine, type Command } from '../../src/app/parser/command-definition.ts';
 import type { Fields } from '../../src/app/parser/parse-fields.ts';
 import { createCardRenderer } from '../../src/app/run/render-card.ts';
-import { loadChats } from '../../src/cli/chats.ts';
+import { loadChats } from '../../src/cli/service/chats.ts';
 import { requireClusterName } from '../../src/domain/common/ids.ts';
 import type { ClusterConfig } from '../../src/domain/observation/cluster-config.ts';
 import { DISCORD, openDiscord, openSlack, SLACK, type Cleanup } from '../support/e2e/chat-world.ts';

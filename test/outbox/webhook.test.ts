@@ -4,7 +4,7 @@ import { createServer } from 'node:http';
 import { json } from 'node:stream/consumers';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { createWebhook } from '../../src/adapters/webhook/http.ts';
-import { checkWebhook } from '../../src/cli/chats.ts';
+import { checkWebhook } from '../../src/cli/service/chats.ts';
 import { createOutbox } from '../../src/outbox/outbox.ts';
 import { anEntry } from '../support/contract/store-fixtures.ts';
 import { createFakeTime } from '../support/system/fake-clock.ts';

@@ -9,7 +9,7 @@ import { parseHop, SAFE_JUMP_USER, type SshHop } from '../../domain/observation/
 import { INIT_ERRORS } from '../../messages/cli/init.ts';
 import { formatShellUsage } from '../../messages/cli/manual.ts';
 import { ACCESS_OPTION_TYPES, type AccessOptions, parseAccessOptions } from '../member-setup/settings.ts';
-import { parseOptions } from '../options.ts';
+import { parseOptions } from '../shared/options.ts';
 import type { Destination } from './admin-ssh.ts';
 
 export interface InitOptions {

@@ -2,7 +2,7 @@
 import { ok, type Result } from '../../domain/common/result.ts';
 import { INIT_MESSAGES } from '../../messages/cli/init.ts';
 import type { Hint } from '../../messages/hint.ts';
-import { readVersion } from '../installation.ts';
+import { readVersion } from '../shared/installation.ts';
 import { derivePublicKeys } from '../member-setup/public-keys.ts';
 import { buildSetupScript } from '../member-setup/script.ts';
 import { choosePolicy } from '../member-setup/settings.ts';

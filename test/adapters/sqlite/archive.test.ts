@@ -16,8 +16,8 @@ import { openStore, type SqliteStore } from '../../../src/adapters/sqlite/open-s
 import { requireClusterName, requireIncidentId, requireRunId } from '../../../src/domain/common/ids.ts';
 import { ADDRESS, aDraft, anEntry, aRun, RUN_A, T0 } from '../../support/contract/store-fixtures.ts';
 import { makeTemporaryDirectory, type TemporaryDirectory } from '../../support/system/temporary-directory.ts';
-import { archiveCommand } from '../../../src/cli/archive-command.ts';
-import { auditCommand } from '../../../src/cli/audit-command.ts';
+import { archiveCommand } from '../../../src/cli/records/archive-command.ts';
+import { auditCommand } from '../../../src/cli/records/audit-command.ts';
 
 const FIXTURE = fileURLToPath(new URL('../../fixtures/data/format-6', import.meta.url));
 const DAY = 86_400_000;

@@ -3,7 +3,7 @@
  * installed in a copy of this machine with the real systemd, and a simulated cluster is named prod. No chat platform is
  * reachable, so the service logs that and keeps running.
  *
- * @covers deploy/debian deploy/*.service src/cli/start-command.ts
+ * @covers deploy/debian deploy/*.service src/cli/service/start-command.ts
  */
 import { spawnSync } from 'node:child_process';
 import { copyFileSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
-import { USAGE_EXIT } from '../../../src/cli/usage-error.ts';
+import { USAGE_EXIT } from '../../../src/cli/shared/usage-error.ts';
 import { FILE_VARIABLES } from '../../../src/config/secret-files.ts';
 import { hasProgram } from '../../support/runner/programs.ts';
 import { downgradedOne, planAndFormat, requirePlan, stoppedAll } from '../../support/decisions/planning.ts';

@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { COMMANDS } from '../../../commands/index.ts';
 import { parseLine } from '../../../src/app/parser/parse.ts';
-import { ALL_COMMANDS } from '../../../src/cli/service-syntax.ts';
+import { ALL_COMMANDS } from '../../../src/cli/help/service-syntax.ts';
 import { PAGES } from './pages.ts';
 
 const blocks = PAGES.flatMap((page) => page.blocks);

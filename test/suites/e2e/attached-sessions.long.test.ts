@@ -1,13 +1,13 @@
 /**
  * Tests the built console attached to a running service, where an operator can view and decide runs without using chat.
  *
- * @covers src/cli/console-command.ts src/adapters/console src/cli/attached-console.ts
+ * @covers src/cli/console/console-command.ts src/adapters/console src/cli/console/attached-console.ts
  */
 import { existsSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { readVersion } from '../../../src/cli/installation.ts';
+import { readVersion } from '../../../src/cli/shared/installation.ts';
 import { runSimulator } from '../../../src/simulator/run.ts';
 import { only } from '../../app/world.ts';
 import type { SlackServer } from '../../support/slack/server.ts';

@@ -1,10 +1,10 @@
 /**
  * Tests a recovery from a terminal that is attached to the service, while the chat in which it was requested is down.
  *
- * @covers src/cli/attached-console.ts src/outbox
+ * @covers src/cli/console/attached-console.ts src/outbox
  */
 import { afterEach, describe, expect, test } from 'vitest';
-import { readVersion } from '../../../src/cli/installation.ts';
+import { readVersion } from '../../../src/cli/shared/installation.ts';
 import { runSimulator } from '../../../src/simulator/run.ts';
 import { makeTemporaryDirectory } from '../../support/system/temporary-directory.ts';
 import {

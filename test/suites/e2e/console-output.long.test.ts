@@ -2,7 +2,7 @@
  * Tests the built console through pipes, JSON lines and exit codes. Kills, aborts and the demo are in
  * console.long.test.ts.
  *
- * @covers src/cli/console-command.ts src/adapters/console
+ * @covers src/cli/console/console-command.ts src/adapters/console
  */
 import { afterAll, beforeAll, describe, expect } from 'vitest';
 import { runSimulator, type Simulator } from '../../../src/simulator/run.ts';

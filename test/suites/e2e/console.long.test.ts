@@ -1,7 +1,7 @@
 /**
  * Tests complete runs of the built console against a simulated cluster: a kill in mid-run, aborts, and the demo.
  *
- * @covers src/cli/console-command.ts src/adapters/console src/cli/demo-command.ts src/engine
+ * @covers src/cli/console/console-command.ts src/adapters/console src/cli/console/demo-command.ts src/engine
  */
 import { describe, expect } from 'vitest';
 import { readdirSync, readFileSync } from 'node:fs';

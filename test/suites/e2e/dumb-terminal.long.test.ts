@@ -1,7 +1,7 @@
 /**
  * Tests the built console in a real terminal with `TERM=dumb`.
  *
- * @covers src/adapters/console src/cli/console-terminal.ts
+ * @covers src/adapters/console src/cli/console/console-terminal.ts
  */
 import { describe, expect } from 'vitest';
 import { consoleTest } from '../../support/e2e/console-fixtures.ts';

@@ -2,7 +2,7 @@
  * The heartbeat of the built service, with a real clock and a receiver on loopback. Each test takes several minutes, in
  * which it only waits.
  *
- * @covers src/app/watch/heartbeat.ts src/app/watch/start-watch.ts src/adapters/webhook src/cli/service.ts
+ * @covers src/app/watch/heartbeat.ts src/app/watch/start-watch.ts src/adapters/webhook src/cli/service/service.ts
  */
 import { fork } from 'node:child_process';
 import { once } from 'node:events';

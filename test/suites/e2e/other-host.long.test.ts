@@ -2,7 +2,7 @@
  * Simulates a failover by an orchestrator: the service's host dies, and its unchanged volume is mounted on another
  * host, where the service starts again.
  *
- * @covers src/adapters/sqlite/directory-lock.ts src/cli/service.ts src/engine/lease
+ * @covers src/adapters/sqlite/directory-lock.ts src/cli/service/service.ts src/engine/lease
  */
 import { readFileSync, renameSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -5,7 +5,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { runStatus } from '../../../src/cli/query-command.ts';
+import { runStatus } from '../../../src/cli/query/query-command.ts';
 import { useQueryShell } from '../../support/e2e/query-shell.ts';
 
 const { folder, home, shell, query } = useQueryShell();

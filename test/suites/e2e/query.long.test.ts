@@ -1,7 +1,7 @@
 /**
  * Tests the commands that run once and exit with several clusters, with a damaged installation, and beside a service.
  *
- * @covers src/cli/query*
+ * @covers src/cli/query
  */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';

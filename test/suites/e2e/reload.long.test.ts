@@ -1,7 +1,7 @@
 /**
  * Tests `lockstep reload` against a process that locks the data directory as the service does.
  *
- * @covers src/cli/reload*
+ * @covers src/cli/service/reload*
  */
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

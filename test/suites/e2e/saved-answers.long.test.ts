@@ -1,7 +1,7 @@
 /**
  * `lockstep explain --save` on simulated clusters, and `npm run case` on its file.
  *
- * @covers src/cli/save-answers.ts src/probe
+ * @covers src/cli/query/save-answers.ts src/probe
  */
 import { readFileSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

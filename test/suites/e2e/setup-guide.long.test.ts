@@ -2,7 +2,7 @@
  * Follows docs/setup.md from an empty home directory to a recovery in chat, with the built program and its `.env` file.
  * `HTTPS_PROXY` leads the requests for slack.com and discord.com to the test servers.
  *
- * @covers src/adapters/discord src/adapters/slack src/cli/start-command.ts src/config
+ * @covers src/adapters/discord src/adapters/slack src/cli/service/start-command.ts src/config
  */
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';

@@ -1,7 +1,7 @@
 /**
  * Takes whole runs through the service with shell commands, as separate processes of the built CLI.
  *
- * @covers src/cli/service*
+ * @covers src/cli/*/service*
  */
 import { spawnSync } from 'node:child_process';
 import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';

@@ -1,7 +1,7 @@
 /**
  * What a console leaves behind when it has started the simulator.
  *
- * @covers src/cli/console-command.ts src/simulator/ensure.ts
+ * @covers src/cli/console/console-command.ts src/simulator/ensure.ts
  */
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';

@@ -2,7 +2,7 @@
  * Tests `lockstep start` while another process has locked the data directory. The service makes no connections, because
  * it opens the directory first.
  *
- * @covers src/adapters/sqlite/directory-lock.ts src/cli/start-command.ts
+ * @covers src/adapters/sqlite/directory-lock.ts src/cli/service/start-command.ts
  */
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';

@@ -2,7 +2,7 @@
  * Tests the screen contents of the built console in a real terminal during a recovery, while the user types and resizes
  * the window.
  *
- * @covers src/adapters/console src/cli/console-terminal.ts
+ * @covers src/adapters/console src/cli/console/console-terminal.ts
  */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,7 +1,7 @@
 /**
  * `lockstep init` where the login is not simple or a member fails. `setup-guide.qualification.test.ts` has the normal path.
  *
- * @covers src/cli/init* src/cli/member-setup
+ * @covers src/cli/init src/cli/member-setup
  */
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

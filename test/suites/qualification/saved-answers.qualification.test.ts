@@ -1,7 +1,7 @@
 /**
  * Replays what `lockstep explain --save` reads from real members with read-only access.
  *
- * @covers src/cli/save-answers.ts src/domain/common/redact-secrets.ts src/probe
+ * @covers src/cli/query/save-answers.ts src/domain/common/redact-secrets.ts src/probe
  */
 import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';

@@ -1,7 +1,7 @@
 /**
  * Runs the commands of the setup and member access pages verbatim, on real sshd, sudo and LXD. A block is named by its `for=` mark.
  *
- * @covers src/cli/init* src/cli/member-setup
+ * @covers src/cli/init src/cli/member-setup
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -2,7 +2,7 @@
  * The built service, for a test to fork. The first message holds its options. The later ones make its probes hang, and
  * release them.
  */
-const { startService } = await import(new URL('../../../dist/src/cli/service.js', import.meta.url).href);
+const { startService } = await import(new URL('../../../dist/src/cli/service/service.js', import.meta.url).href);
 
 const ignore = () => undefined;
 const log = { debug: ignore, info: ignore, warn: ignore, error: ignore, child: () => log };

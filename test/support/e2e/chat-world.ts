@@ -3,7 +3,7 @@
  * channel per platform. Traffic through the chat ports is recorded. This file makes no assertions.
  */
 import { loadConfig } from '../../../src/config/load.ts';
-import { startService, type Service } from '../../../src/cli/service.ts';
+import { startService, type Service } from '../../../src/cli/service/service.ts';
 import type { ClusterConfig } from '../../../src/domain/observation/cluster-config.ts';
 import { startDiscordServer, type DiscordServer } from '../discord/server.ts';
 import { startSlackServer, type SlackServer } from '../slack/server.ts';

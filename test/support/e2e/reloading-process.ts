@@ -4,8 +4,8 @@
  * does not support reloading.
  */
 import { openStore } from '../../../src/adapters/sqlite/open-store.ts';
-import { createReloadQueue } from '../../../src/cli/reload-queue.ts';
-import { createShutdownSignal } from '../../../src/cli/signals.ts';
+import { createReloadQueue } from '../../../src/cli/service/reload-queue.ts';
+import { createShutdownSignal } from '../../../src/cli/shared/signals.ts';
 import { loadConfig } from '../../../src/config/load.ts';
 import { createMemoryLog } from '../ssh/system.ts';
 

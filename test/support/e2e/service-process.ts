@@ -2,9 +2,9 @@
  * Runs the service as a separate process against a Slack test server. Arguments: the path of `clusters.yaml`, the data
  * directory, the Slack API URL, the bot token and the app token.
  */
-import { readVersion } from '../../../src/cli/installation.ts';
-import { startService } from '../../../src/cli/service.ts';
-import { createShutdownSignal } from '../../../src/cli/signals.ts';
+import { readVersion } from '../../../src/cli/shared/installation.ts';
+import { startService } from '../../../src/cli/service/service.ts';
+import { createShutdownSignal } from '../../../src/cli/shared/signals.ts';
 import { createMemoryLog } from '../ssh/system.ts';
 import { loadChatClusters } from './chat-world.ts';
 

@@ -1,7 +1,7 @@
 /** Sets up a lab's members for an access mode, with the script that `lockstep member-setup` prints. */
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { readVersion } from '../../../src/cli/installation.ts';
+import { readVersion } from '../../../src/cli/shared/installation.ts';
 import { buildSetupScript } from '../../../src/cli/member-setup/script.ts';
 import { DEFAULT_USER } from '../../../src/cli/member-setup/settings.ts';
 import { STEP_GROUPS, type StepGroup } from '../../../src/domain/plan/step-groups.ts';

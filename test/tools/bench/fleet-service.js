@@ -1,5 +1,5 @@
 /** The built service, for `fleet-bench.ts` to fork. It needs no TypeScript loader, which would count as its memory. */
-const { startService } = await import(new URL('../../../dist/src/cli/service.js', import.meta.url).href);
+const { startService } = await import(new URL('../../../dist/src/cli/service/service.js', import.meta.url).href);
 
 const ignore = () => undefined;
 const log = { debug: ignore, info: ignore, warn: ignore, error: ignore, child: () => log };

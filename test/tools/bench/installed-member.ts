@@ -4,7 +4,7 @@
  */
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { readVersion } from '../../../src/cli/installation.ts';
+import { readVersion } from '../../../src/cli/shared/installation.ts';
 import { buildSetupScript } from '../../../src/cli/member-setup/script.ts';
 import { DEFAULT_USER } from '../../../src/cli/member-setup/settings.ts';
 import { STEP_GROUPS } from '../../../src/domain/plan/step-groups.ts';

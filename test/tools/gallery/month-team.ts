@@ -7,7 +7,7 @@ import { createTimers } from '../../../src/adapters/system/timers.ts';
 import { COMMANDS } from '../../../commands/index.ts';
 import { startFleet, buildFleetClusters } from '../../simulator/fleet.ts';
 import { readDiscord, formatTranscript, readSlack } from './conversation-screens.ts';
-import { stopChats, loadChats } from '../../../src/cli/chats.ts';
+import { stopChats, loadChats } from '../../../src/cli/service/chats.ts';
 import { SILENT_LOG } from '../../support/system/silent-log.ts';
 import { getPeople } from './people.ts';
 import { createChatApi } from '../../../src/app/inbound/create-chat-api.ts';

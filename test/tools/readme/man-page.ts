@@ -1,7 +1,7 @@
 /** Generates docs/lockstep.1 from the manual of the command line. `npm run readme` writes it. */
-import { ALL_COMMANDS } from '../../../src/cli/service-syntax.ts';
-import { formatOption, GLOBAL_OPTIONS, parseSyntax } from '../../../src/cli/command-syntax.ts';
-import type { CommandSyntax } from '../../../src/cli/command-syntax.ts';
+import { ALL_COMMANDS } from '../../../src/cli/help/service-syntax.ts';
+import { formatOption, GLOBAL_OPTIONS, parseSyntax } from '../../../src/cli/help/command-syntax.ts';
+import type { CommandSyntax } from '../../../src/cli/help/command-syntax.ts';
 import { GLOBAL_USAGE, HELP_ENTRY, MAN_PAGE, VERSION_BRIEF } from '../../../src/messages/cli/manual.ts';
 
 /** Escapes the characters that roff would interpret or replace with typographic ones (groff_man_style(7)). */

@@ -5,7 +5,7 @@
 import { COMMANDS } from '../../../../commands/index.ts';
 import { createLog } from '../../../../src/adapters/system/log.ts';
 import type { ChatAdapter } from '../../../../src/app/inbound/chat-api.ts';
-import { startService, type Service } from '../../../../src/cli/service.ts';
+import { startService, type Service } from '../../../../src/cli/service/service.ts';
 import type { FromLockstep, Setup, ToLockstep } from './messages.ts';
 
 function sendToParent(message: FromLockstep): void {

@@ -1,0 +1,63 @@
+/** `lockstep config validate`: loads the configuration as the service would, without connecting or creating anything. */
+import { toTerminalSafeJson } from '../../adapters/console/json-lines.ts';
+import { toVisibleLine } from '../../chat/visible.ts';
+import { loadConfig } from '../../config/load.ts';
+import { formatConfigProblems } from '../../config/problem.ts';
+import type { Problem } from '../../domain/common/problem.ts';
+import { err, ok, type Result } from '../../domain/common/result.ts';
+import { richTextToString } from '../../domain/common/rich-text.ts';
+import type { ConfigValidation } from '../../json/documents.ts';
+import { ARGUMENT_ERRORS } from '../../messages/cli/arguments.ts';
+import { formatShellUsage } from '../../messages/cli/manual.ts';
+import { formatConfigErrorCount, formatConfigValid } from '../../messages/cli/query.ts';
+import { expandBundledPaths } from '../shared/installation.ts';
+import { parseOptions } from '../shared/options.ts';
+import { writeStdout } from '../shared/terminal.ts';
+import { printStderr, reportUsageError, USAGE_EXIT } from '../shared/usage-error.ts';
+
+const USAGE = formatShellUsage('config');
+
+/** Returns exit code 2 if the configuration has an error. Warnings do not affect the exit code. */
+export async function configCommand(args: readonly string[]): Promise<number> {
+  const isJson = args.includes('--json');
+  const path = parsePath(args);
+  if (!path.ok && !isJson) return reportUsageError(path.error);
+  const validation = path.ok ? validate(path.value) : toFailedValidation(path.error);
+  const exitCode = validation.valid ? 0 : USAGE_EXIT;
+  if (isJson) return (await writeStdout(`${toTerminalSafeJson(validation)}\n`)) ? exitCode : 1;
+  process.stderr.write(formatConfigProblems(validation.problems));
+  if (validation.valid) return (await writeStdout(`${toVisibleLine(validation.summary)}\n`)) ? exitCode : 1;
+  printStderr(`lockstep: ${validation.summary}`);
+  return exitCode;
+}
+
+/** Returns the path that the user gave, or undefined for the default lookup. */
+function parsePath(args: readonly string[]): Result<string | undefined, Problem> {
+  // `--data` has no effect here. It is accepted so that a shell alias with both global options keeps working.
+  const parsed = parseOptions(args, { config: 'string', data: 'string', json: 'boolean' } as const, USAGE);
+  if (!parsed.ok) return parsed;
+  const [subcommand, ...files] = parsed.value.rest;
+  if (subcommand !== 'validate') return err({ code: 'bad-argument', ...ARGUMENT_ERRORS.configUsage(USAGE) });
+  const paths = [...files, parsed.value.values.config ?? []].flat();
+  return paths.length > 1 ? err({ code: 'bad-argument', ...ARGUMENT_ERRORS.twoConfigFiles(USAGE) }) : ok(paths[0]);
+}
+
+function validate(path: string | undefined): ConfigValidation {
+  const loaded = loadConfig({ cwd: process.cwd(), clusters: 'required', clustersPath: path });
+  const problems = (loaded.ok ? loaded.value.warnings : loaded.error).map((problem) => ({
+    ...problem,
+    next: expandBundledPaths(problem.next),
+  }));
+  if (!loaded.ok) {
+    const errors = problems.filter(({ severity }) => severity === 'error').length;
+    return { valid: false, summary: formatConfigErrorCount(errors), clusters: [], problems };
+  }
+  const { clusters, clustersPath } = loaded.value;
+  const members = clusters.flatMap((cluster) => cluster.members).length;
+  const summary = formatConfigValid(clustersPath ?? '', clusters.length, members, problems.length);
+  return { valid: true, summary, clusters: clusters.map(({ name }) => name), problems };
+}
+
+function toFailedValidation({ text, next }: Problem): ConfigValidation {
+  return { valid: false, summary: `${text} Next: ${richTextToString(next)}`, clusters: [], problems: [] };
+}

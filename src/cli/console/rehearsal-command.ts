@@ -1,0 +1,46 @@
+/**
+ * `lockstep rehearsal`: runs a simulated cluster in its own process, until it gets a signal, `stopSimulator` is called
+ * or the cluster goes unused.
+ */
+import { findScenario, SCENARIOS } from '../../simulator/scenarios.ts';
+import { SIMULATOR_ERRORS, formatSimulatorRunning } from '../../messages/cli/console.ts';
+import { formatShellUsage } from '../../messages/cli/manual.ts';
+import { reportUsageError } from '../shared/usage-error.ts';
+import { reportUnknownScenario } from '../shared/setup.ts';
+import { parseOptionsOnly } from '../shared/options.ts';
+import { createShutdownSignal } from '../shared/signals.ts';
+
+const USAGE = formatShellUsage('rehearsal');
+
+export async function rehearsalCommand(args: readonly string[]): Promise<number> {
+  const parsed = parseOptionsOnly(
+    args,
+    { scenario: 'string', dir: 'string', fresh: 'boolean', series: 'string' } as const,
+    USAGE,
+  );
+  if (!parsed.ok) return reportUsageError(parsed.error);
+  const { scenario, dir, fresh, series = '5.21' } = parsed.value;
+  if (scenario === undefined || dir === undefined) {
+    return reportUsageError(SIMULATOR_ERRORS.incomplete(USAGE));
+  }
+  if (findScenario(scenario) === undefined) {
+    return reportUnknownScenario(
+      scenario,
+      SCENARIOS.map(({ name }) => name),
+    );
+  }
+  if (series !== '5.21' && series !== '5.0') {
+    return reportUsageError(SIMULATOR_ERRORS.series(series));
+  }
+  const stop = createShutdownSignal({ interrupts: true });
+  const { runSimulator } = await import('../../simulator/run.ts');
+  try {
+    const simulator = await runSimulator({ scenario, dir, fresh, series });
+    process.stdout.write(`${formatSimulatorRunning(scenario, simulator.config)}\n`);
+    stop.addEventListener('abort', () => void simulator.close(), { once: true });
+    await simulator.ended;
+    return 0;
+  } catch (error) {
+    return reportUsageError(SIMULATOR_ERRORS.failed(error instanceof Error ? error.message : String(error)));
+  }
+}

@@ -1,0 +1,215 @@
+/**
+ * Resolves command-line options to a `Setup`: loads the named configuration, or starts the simulator if none is named,
+ * and derives the help notes. All configuration problems are printed together, and the caller then exits with code 2.
+ */
+import { join, resolve } from 'node:path';
+import { openAudit } from '../../adapters/sqlite/audit.ts';
+import { suggest } from '../../app/parser/suggest.ts';
+import { loadConfig, type Config } from '../../config/load.ts';
+import { formatConfigProblems } from '../../config/problem.ts';
+import { err, ok, type Result } from '../../domain/common/result.ts';
+import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
+import { ARGUMENT_ERRORS } from '../../messages/cli/arguments.ts';
+import {
+  CONSOLE_STARTUP_ERRORS,
+  formatConfigErrorSummary,
+  formatSimulationNotice,
+  formatClustersFooter,
+  formatSimulatorFooter,
+} from '../../messages/cli/console.ts';
+import type { Hint } from '../../messages/hint.ts';
+import { StoreError } from '../../ports/store.ts';
+import type { EnsuredSimulator, EnsureOptions } from '../../simulator/ensure.ts';
+import { reportUsageError, printStderr, USAGE_EXIT } from './usage-error.ts';
+import { makeDirectory } from './directory.ts';
+import { formatCliCommand, expandBundledPaths } from './installation.ts';
+import type { PathOptions } from './options.ts';
+
+export interface Setup {
+  readonly config: Config;
+  /** The data directory of this process. */
+  readonly dataDir: string;
+  readonly rehearsal: {
+    readonly scenario: string;
+    readonly dir: string;
+    readonly pid?: number;
+    readonly isFresh?: boolean;
+  } | null;
+}
+
+export interface SetupOptions extends PathOptions {
+  readonly scenario: string | undefined;
+  /** Restart the simulation from scratch instead of continuing from its saved state. */
+  readonly fresh: boolean;
+}
+
+export type SetupResult =
+  | { readonly ok: true; readonly setup: Setup }
+  | { readonly ok: false; readonly exitCode: number };
+
+/** Opens the configuration given with `--config`, or otherwise the simulator. */
+export async function openSetup(options: SetupOptions): Promise<SetupResult> {
+  if (options.config !== undefined && options.scenario !== undefined) {
+    return failed(reportUsageError(CONSOLE_STARTUP_ERRORS.conflictingOptions()));
+  }
+  if (options.config === undefined) return openSimulator(options);
+  return openConfigured(options);
+}
+
+/**
+ * Loads the configuration from `--config`, LOCKSTEP_CONFIG or ./clusters.yaml, in that order, and creates the data
+ * directory.
+ */
+export function openConfigured(options: ReadOptions): SetupResult {
+  const opened = readConfigured(options);
+  if (!opened.ok) return opened;
+  const created = makeDirectory(opened.setup.dataDir);
+  return created.ok ? opened : failed(reportUsageError(created.error));
+}
+
+interface ReadOptions extends PathOptions {
+  /**
+   * Suppresses warnings about settings whose key path ends with this suffix, because the calling command is about to
+   * fix them.
+   */
+  readonly ignoreWarningsFor?: string;
+  /** Selects the warnings to print. Defaults to all. */
+  readonly selectWarnings?: (config: Config) => Config['warnings'];
+}
+
+/** Loads the configuration and returns its problems instead of printing them. */
+export function loadConfigured({ config, data }: PathOptions): ReturnType<typeof loadConfig> {
+  return loadConfig({ cwd: process.cwd(), clusters: 'required', clustersPath: config, dataDir: data });
+}
+
+/** Loads the configuration and prints its problems, without creating the data directory. */
+export function readConfigured({ ignoreWarningsFor, selectWarnings, ...options }: ReadOptions): SetupResult {
+  const loaded = loadConfigured(options);
+  if (!loaded.ok) return failed(reportConfigProblems(loaded.error));
+  const warnings = (selectWarnings?.(loaded.value) ?? loaded.value.warnings).filter(
+    ({ where }) => ignoreWarningsFor === undefined || !where.endsWith(ignoreWarningsFor),
+  );
+  if (warnings.length > 0) process.stderr.write(expandBundledPaths(formatConfigProblems(warnings)));
+  return { ok: true, setup: { config: loaded.value, dataDir: loaded.value.dataDir, rehearsal: null } };
+}
+
+/** Loads the configuration without clusters, for commands that need only the data directory. */
+export function openWithoutClusters(data: string | undefined): SetupResult {
+  const loaded = loadConfig({ cwd: process.cwd(), clusters: 'none', dataDir: data });
+  if (!loaded.ok) return failed(reportConfigProblems(loaded.error));
+  return { ok: true, setup: { config: loaded.value, dataDir: loaded.value.dataDir, rehearsal: null } };
+}
+
+/** Returns the data directory even if the cluster configuration is invalid, or null if it cannot be determined. */
+export function findDataDir(data: string | undefined): string | null {
+  if (data !== undefined) return resolve(data);
+  const loaded = loadConfig({ cwd: process.cwd(), clusters: 'none' });
+  return loaded.ok ? loaded.value.dataDir : null;
+}
+
+async function openSimulator({ data, scenario, fresh }: SetupOptions): Promise<SetupResult> {
+  const base = openWithoutClusters(data);
+  if (!base.ok) return base;
+  const { SCENARIOS, DEFAULT_SCENARIO } = await import('../../simulator/scenarios.ts');
+  const name = scenario ?? DEFAULT_SCENARIO;
+  const names = SCENARIOS.map((each) => each.name);
+  if (!names.includes(name)) return failed(reportUnknownScenario(name, names));
+  const home = data === undefined ? join(base.setup.dataDir, 'rehearsal') : base.setup.dataDir;
+  const dir = join(home, data === undefined ? name : 'rehearsal');
+  const realClusters = data === undefined ? [] : findRealClusters(home);
+  if (realClusters.length > 0) {
+    const command = formatCliCommand(`console --config ${findConfiguration() ?? 'clusters.yaml'} --data ${home}`);
+    return failed(reportUsageError(CONSOLE_STARTUP_ERRORS.realData(home, realClusters, command)));
+  }
+  // With `--data` and no `--scenario`, continue the simulation that is running or saved in that directory.
+  const created = makeDirectory(dir);
+  if (!created.ok) return failed(reportUsageError(created.error));
+  const ready = await launchSimulator({ dir, scenario: scenario ?? (data === undefined ? name : null), fresh });
+  if (!ready.ok) return failed(reportUsageError(ready.error));
+  const loaded = loadConfig({
+    cwd: process.cwd(),
+    clusters: 'rehearsal',
+    clustersPath: ready.value.config,
+    dataDir: data === undefined ? join(dir, 'data') : home,
+  });
+  if (!loaded.ok) return failed(reportConfigProblems(loaded.error));
+  const rehearsal = { scenario: ready.value.scenario, dir, pid: ready.value.pid, isFresh: fresh };
+  return { ok: true, setup: { config: loaded.value, dataDir: loaded.value.dataDir, rehearsal } };
+}
+
+/**
+ * Lists the real clusters recorded in a data directory. If the simulator used that directory, it would cancel their
+ * runs and write a simulated outage to their append-only timeline.
+ */
+function findRealClusters(dataDir: string): readonly string[] {
+  const reader = openAudit(dataDir);
+  // A missing database has no real clusters to protect, and the simulator could not write to an unreadable one.
+  if (!reader.ok) return [];
+  try {
+    return reader.value.listClusters().filter((name) => name !== SIMULATED_CLUSTER);
+  } catch (error) {
+    if (error instanceof StoreError) return [];
+    throw error;
+  } finally {
+    reader.value.close();
+  }
+}
+
+const SIMULATED_CLUSTER = 'rehearsal';
+
+/** Returns the path of the configuration that `lockstep start` would use, or null if there is no valid one. */
+export function findConfiguration(): string | null {
+  const loaded = loadConfigured({});
+  return loaded.ok ? loaded.value.clustersPath : null;
+}
+
+/**
+ * Prints how to use the existing configuration when the console starts the simulator because `--config` was not given.
+ */
+export function printConfigurationHint(): void {
+  const path = findConfiguration();
+  if (path !== null) printStderr(formatSimulationNotice(formatCliCommand(`console --config ${path}`)));
+}
+
+async function launchSimulator(options: EnsureOptions): Promise<Result<EnsuredSimulator, Hint>> {
+  try {
+    const { ensureSimulator, stopSimulator } = await import('../../simulator/ensure.ts');
+    if (options.fresh === true) await stopSimulator(options.dir);
+    return ok(await ensureSimulator(options));
+  } catch (error) {
+    return err(CONSOLE_STARTUP_ERRORS.simulatorFailed(error instanceof Error ? error.message : String(error)));
+  }
+}
+
+/** Finds the cluster that an argument names. `formatNext` formats the command to try with another name. */
+export function selectCluster(
+  clusters: readonly ClusterConfig[],
+  name: string,
+  formatNext: (name: string) => string,
+): Result<ClusterConfig, Hint> {
+  const cluster = clusters.find((each) => each.name === name);
+  if (cluster !== undefined) return ok(cluster);
+  const names = clusters.map((each) => each.name);
+  const suggestion = suggest(name, names);
+  return err(ARGUMENT_ERRORS.unknownCluster(name, suggestion, formatNext(suggestion ?? names[0] ?? 'CLUSTER')));
+}
+
+export function reportUnknownScenario(name: string, names: readonly string[]): number {
+  return reportUsageError(CONSOLE_STARTUP_ERRORS.unknownScenario(name, suggest(name, names)));
+}
+
+function reportConfigProblems(problems: Parameters<typeof formatConfigProblems>[0]): number {
+  process.stderr.write(expandBundledPaths(formatConfigProblems(problems)));
+  const errors = problems.filter((problem) => problem.severity === 'error').length;
+  printStderr(`lockstep: ${formatConfigErrorSummary(errors)}`);
+  return USAGE_EXIT;
+}
+
+function failed(exitCode: number): SetupResult {
+  return { ok: false, exitCode };
+}
+
+export function buildHelpNotes({ rehearsal, config }: Pick<Setup, 'rehearsal' | 'config'>): readonly string[] {
+  if (rehearsal === null) return [formatClustersFooter(config.clusters.map((cluster) => cluster.name))];
+  return [formatSimulatorFooter(rehearsal.scenario)];
+}
