@@ -5,7 +5,7 @@ import type { Problem } from '../domain/common/problem.ts';
 import { richTextToString } from '../domain/common/rich-text.ts';
 import type { WatchEvent } from '../domain/timeline/event-payloads.ts';
 import type { Alert } from '../domain/watch/assessment.ts';
-import type { StuckRefresh, WatchNotification } from '../domain/watch/decide.ts';
+import type { StuckRefresh, WatchNotification } from '../domain/watch/notifications.ts';
 import { formatFindingCause, formatFindingTitle, formatPlainFindingTitle } from '../advice/finding-advice.ts';
 import {
   capitalize,

@@ -6,7 +6,6 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { z } from 'zod';
 import type { StepParams } from '../../src/domain/plan/step-kinds.ts';
-import { canClear } from '../../src/domain/maintenance/stop-gate.ts';
 import { buildCall } from '../../src/lxd/call.ts';
 import { readMaintenanceFacts } from '../support/member/maintenance-member.ts';
 import { assessM1, buildMaintenance } from '../support/observation/maintenance.ts';
@@ -216,10 +215,8 @@ describeEachPackaging(({ members, commonDir }) => {
         expect(listBlockers(state, hosts)).toEqual(lacking(3, remaining, 2));
       });
 
-      test('blocks for good on a database that is not clustered', () => {
-        const blockers = listBlockers('standalone', ['alone']);
-        expect(blockers).toEqual(lacking(1, 0, 1));
-        expect(blockers.some(canClear)).toBe(false);
+      test('blocks on a database that is not clustered', () => {
+        expect(listBlockers('standalone', ['alone'])).toEqual(lacking(1, 0, 1));
       });
 
       test('does not take a client that prints nothing for a host without OVN', () => {

@@ -2,7 +2,8 @@
 import { okToStopData, okToStopMessage } from '../../chat/views/ok-to-stop.ts';
 import { requireMemberName } from '../../domain/common/ids.ts';
 import { needsReboot } from '../../domain/diagnosis/shared/reboot-need.ts';
-import { assessStop, findMaintenanceFacts, type StopGateInput } from '../../domain/maintenance/stop-gate.ts';
+import { assessStop } from '../../domain/maintenance/stop-gate.ts';
+import { findMaintenanceFacts, type StopGateInput } from '../../domain/maintenance/stop-checks/gate-input.ts';
 import { requireCluster } from '../context/cluster-lookup.ts';
 import type { CommandContext } from '../context/command-context.ts';
 import { inspectCluster } from './inspect-cluster.ts';

@@ -12,7 +12,7 @@ import type { Packaging } from '../../domain/observation/packaging.ts';
 import type { Run } from '../../domain/run/run.ts';
 import type { NewTimelineEntry } from '../../domain/timeline/timeline.ts';
 import type { Alert } from '../../domain/watch/assessment.ts';
-import type { WatchNotification } from '../../domain/watch/decide.ts';
+import type { WatchNotification } from '../../domain/watch/notifications.ts';
 import { isStoppedForPausedRun } from '../../domain/watch/run-scope.ts';
 import type { SharedOutage } from '../../domain/watch/shared-outage.ts';
 import { formatEvidence, formatEvidenceSource } from '../../messages/evidence.ts';

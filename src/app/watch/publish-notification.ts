@@ -13,7 +13,7 @@ import type { Packaging } from '../../domain/observation/packaging.ts';
 import { isAcceptable, nameWarnings } from '../../domain/problems/acceptance.ts';
 import type { NewTimelineEntry } from '../../domain/timeline/timeline.ts';
 import type { Alert } from '../../domain/watch/assessment.ts';
-import type { WatchNotification } from '../../domain/watch/decide.ts';
+import type { WatchNotification } from '../../domain/watch/notifications.ts';
 import { formatUnchecked } from '../../messages/cards/status.ts';
 import { formatFindingCause, formatPlainFindingTitle } from '../../advice/finding-advice.ts';
 import { formatBriefStep } from '../../messages/remediation-steps.ts';

@@ -7,7 +7,7 @@ import { message, text } from '../../chat/build.ts';
 import type { Tone } from '../../chat/message.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
-import type { WatchDecision } from '../../domain/watch/decide.ts';
+import type { WatchDecision } from '../../domain/watch/notifications.ts';
 import type { WatchState } from '../../domain/watch/watch-state.ts';
 import { formatRecordingFailed, formatRecordingWorks, formatUnrecorded } from '../../messages/watch.ts';
 import type { StoreError } from '../../ports/store.ts';

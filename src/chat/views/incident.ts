@@ -15,7 +15,8 @@ import { heading, message, nextCommand, note, table, text, type Part, strong } f
 import type { Action, Block, Message, Tone } from '../message.ts';
 import { clockTime } from '../../messages/cards/values.ts';
 import { isoTime, shortTime } from '../../text/time.ts';
-import { formatOutageHeadline, isOffline, type MemberStateEntry } from '../../messages/cards/headline.ts';
+import { formatOutageHeadline, isOffline } from '../../messages/cards/headline.ts';
+import type { MemberStateEntry } from '../../domain/diagnosis/member-states.ts';
 import { approvalCardBlocks, getPlanTone, type PlanView } from './plan.ts';
 import { formatRunHeadline } from '../../messages/cards/run.ts';
 import { progressBlocks, getRunTone } from './run.ts';

@@ -3,13 +3,7 @@
  * and as null in the data.
  */
 import type { StatusData } from '../../json/data.ts';
-import {
-  isHealthy,
-  listDownHosts,
-  listHalfUpgradedMembers,
-  listSlowHosts,
-  listStaleEntries,
-} from '../../domain/diagnosis/health.ts';
+import { isHealthy, listSlowHosts, listStaleEntries } from '../../domain/diagnosis/health.ts';
 import type { Diagnosis, MemberAssessment } from '../../domain/diagnosis/types.ts';
 import type { Triage } from '../../domain/remediation/triage.ts';
 import { getShownPhase } from '../../domain/cluster/liveness.ts';
@@ -27,7 +21,13 @@ import { mono, verbatim, heading, message, note, richTextParts, table, text, peo
 import type { Action, Block, Message, Tone } from '../message.ts';
 import { clockTime } from '../../messages/cards/values.ts';
 import { isoTime, formatDuration } from '../../text/time.ts';
-import { formatOutageHeadline, isOffline, listMemberStates } from '../../messages/cards/headline.ts';
+import { formatOutageHeadline, isOffline } from '../../messages/cards/headline.ts';
+import {
+  type DiagnosedMemberState,
+  listMemberStates,
+  type MemberCondition,
+  SETUP_KINDS,
+} from '../../domain/diagnosis/member-states.ts';
 import { checksData } from './checks.ts';
 import { remediationData, remediationSummaryBlocks } from './remediation.ts';
 import { memberRows } from './members.ts';
@@ -101,8 +101,10 @@ export function statusMessage(view: StatusView): Message {
   const pkg = getPackaging(view.diagnosis);
   const { cluster, diagnosis, actions, run = null } = view;
   const isOnlyPaused = run?.isPaused === true && getDiagnosisTone(diagnosis) === 'good';
-  const title = `${cluster}: ${isOnlyPaused ? STATUS_CARD.runPaused() : formatHeadline(diagnosis)}`;
-  const findingList = selectFindings(diagnosis);
+  const states = listMemberStates(diagnosis);
+  const outage = findOutageHeadline(diagnosis, states);
+  const title = `${cluster}: ${isOnlyPaused ? STATUS_CARD.runPaused() : (outage ?? formatHeadline(diagnosis))}`;
+  const findingList = selectFindings(diagnosis, outage !== null);
   return message(
     title,
     isOnlyPaused ? 'warning' : getDiagnosisTone(diagnosis),
@@ -110,7 +112,7 @@ export function statusMessage(view: StatusView): Message {
       heading(title),
       ...(isAllClear(diagnosis) ? [formatHealthySummary(diagnosis)] : findingList.shown).map((each) => text(each)),
       ...impactBlocks(view, findingList),
-      ...memberTableBlocks(diagnosis, findingList),
+      ...memberTableBlocks(diagnosis, states, findingList),
       ...adviceBlocks(diagnosis, run, pkg),
       ...acceptedBlocks(diagnosis),
       ...(diagnosis.unchecked ?? []).map((source) => note(formatUnchecked(source))),
@@ -151,9 +153,6 @@ function findHeadlineFinding({ findings: [worst] }: Diagnosis, pkg: Packaging): 
   return countPhoneLines(formatPlainFindingTitle(worst, pkg)) <= MAX_HEADLINE_LINES ? worst : null;
 }
 
-/** Findings about members that respond, but on which Lockstep is not set up to read the state of LXD. */
-const SETUP_KINDS: ReadonlySet<FindingKind> = new Set(['not-root', 'program-missing', 'program-refused']);
-
 /** Findings that say more about their members than the member states do. */
 const PRECISE_KINDS: ReadonlySet<FindingKind> = new Set([...SETUP_KINDS, 'not-a-snap', 'daemon-hung', 'daemon-down']);
 
@@ -161,13 +160,13 @@ const PRECISE_KINDS: ReadonlySet<FindingKind> = new Set([...SETUP_KINDS, 'not-a-
  * Returns the headline for members that are not known to be online. Returns null if there are none, or if the most
  * severe finding makes the better headline: one about dead members, or a more precise one that accounts for all of them.
  */
-function findOutageHeadline(diagnosis: Diagnosis): string | null {
+function findOutageHeadline(diagnosis: Diagnosis, all: readonly DiagnosedMemberState[]): string | null {
   if (isHealthy(diagnosis)) return null;
   const pkg = getPackaging(diagnosis);
   const worst = findHeadlineFinding(diagnosis, pkg);
   const dead = diagnosis.findings.flatMap(({ kind, members }) => (kind === 'declared-dead' ? members : []));
   const gone: readonly string[] = [...listStaleEntries(diagnosis), ...(worst?.kind === 'declared-dead' ? dead : [])];
-  const states = listMemberStates(diagnosis).filter(({ member }) => !gone.includes(member));
+  const states = all.filter(({ member }) => !gone.includes(member));
   if (worst?.kind === 'dead-member-running' || worst?.kind === 'recovery-unfinished') return null;
   const explained: readonly string[] = worst !== null && PRECISE_KINDS.has(worst.kind) ? worst.members : [];
   const isExplained = states.every(
@@ -182,10 +181,9 @@ function findOutageHeadline(diagnosis: Diagnosis): string | null {
     : outage;
 }
 
+/** Returns the headline of a cluster without an outage. */
 function formatHeadline(diagnosis: Triage): string {
   const pkg = getPackaging(diagnosis);
-  const down = findOutageHeadline(diagnosis);
-  if (down !== null) return down;
   const finding = findHeadlineFinding(diagnosis, pkg);
   if (finding !== null) return formatPlainFindingTitle(finding, pkg);
   if (getDiagnosisTone(diagnosis) !== 'good') return STATUS_CARD.needsAttention();
@@ -230,12 +228,11 @@ interface FindingList {
 }
 
 /** Selects the finding titles that fit on the card, most severe first, omitting what the headline already says. */
-function selectFindings(diagnosis: Diagnosis): FindingList {
+function selectFindings(diagnosis: Diagnosis, hasOutageHeadline: boolean): FindingList {
   const pkg = getPackaging(diagnosis);
-  const isDown = findOutageHeadline(diagnosis) !== null;
-  const inHeadline = isDown ? null : findHeadlineFinding(diagnosis, pkg);
+  const inHeadline = hasOutageHeadline ? null : findHeadlineFinding(diagnosis, pkg);
   const listed = diagnosis.findings.filter(
-    (one) => one !== inHeadline && !isHealthyKind(one.kind) && !(isDown && repeatsMemberState(one)),
+    (one) => one !== inHeadline && !isHealthyKind(one.kind) && !(hasOutageHeadline && repeatsMemberState(one)),
   );
   const titles = listed.map((finding) =>
     truncateSentences(formatPlainFindingTitle(finding, pkg), MAX_FINDING_LINES * (PHONE_WIDTH - 3)),
@@ -268,23 +265,26 @@ function repeatsMemberState(finding: Finding): boolean {
   return finding.kind === 'member-unreachable' || (finding.kind === 'daemon-down' && finding.says.of === 'stopped');
 }
 
+const CONDITION_LABELS: Readonly<Record<MemberCondition, () => string>> = {
+  'not-probed': MEMBER_TABLE.notProbed,
+  down: MEMBER_TABLE.down,
+  slow: MEMBER_TABLE.slow,
+  frozen: MEMBER_TABLE.frozen,
+  'half-upgraded': MEMBER_TABLE.halfUpgraded,
+  'no-quorum': MEMBER_TABLE.noQuorum,
+  'no-database': MEMBER_TABLE.noDatabase,
+};
+
 /** Builds the member table. It is omitted if all members are online and would share a single row. */
-function memberTableBlocks(diagnosis: Diagnosis, { stated }: FindingList): readonly Block[] {
-  const { members, findings } = diagnosis;
-  const down = listDownHosts({ findings });
-  const notSetUp = findings.flatMap((finding) => (SETUP_KINDS.has(finding.kind) ? finding.members : []));
-  const leaderless = findings.flatMap((finding) => (finding.kind === 'quorum-lost' ? finding.members : []));
-  const frozen = findings.flatMap((finding) => (finding.kind === 'daemon-hung' ? finding.members : []));
-  const halfUpgraded = listHalfUpgradedMembers({ findings });
-  const labels = members.flatMap(({ member, reachable, phase, lacksDatabase }): readonly [string, string][] => {
-    if (!reachable && notSetUp.includes(member)) return [[member, MEMBER_TABLE.notProbed()]];
-    if (down.includes(member)) return [[member, MEMBER_TABLE.down()]];
-    if (listSlowHosts({ findings }).some((host) => host.member === member)) return [[member, MEMBER_TABLE.slow()]];
-    if (frozen.includes(member)) return [[member, MEMBER_TABLE.frozen()]];
-    if (halfUpgraded.includes(member)) return [[member, MEMBER_TABLE.halfUpgraded()]];
-    if (phase === 'serving' && leaderless.includes(member)) return [[member, MEMBER_TABLE.noQuorum()]];
-    return lacksDatabase === true ? [[member, MEMBER_TABLE.noDatabase()]] : [];
-  });
+function memberTableBlocks(
+  diagnosis: Diagnosis,
+  states: readonly DiagnosedMemberState[],
+  { stated }: FindingList,
+): readonly Block[] {
+  const { members } = diagnosis;
+  const labels = states.flatMap(({ member, condition }): readonly [string, string][] =>
+    condition === null ? [] : [[member, CONDITION_LABELS[condition]()]],
+  );
   const grouped = memberRows(members, getPackaging(diagnosis), new Map(labels));
   // That finding's title has the API extension counts, which a single row would only repeat.
   const areCountsStated = grouped.length === 1 && stated.some(({ kind }) => kind === 'stale-counter');

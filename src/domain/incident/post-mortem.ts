@@ -6,7 +6,7 @@ import { ONSET_MARGIN_MS, type ReportSubject } from './report-subject.ts';
 import type { DurationRange } from '../time/units.ts';
 
 /** Whether the entry reports a finding that can explain an incident. */
-export function isFault({ kind, finding }: TimelineEntry): boolean {
+export function mayExplainIncident({ kind, finding }: TimelineEntry): boolean {
   if (kind !== 'finding-appeared' || isHealthyKind(finding)) return false;
   return finding === undefined || getFindingTraits(finding).role !== 'advisory';
 }
@@ -16,7 +16,7 @@ export function listCauses({ entries }: ReportSubject): readonly TimelineEntry[]
   const causes: TimelineEntry[] = [];
   let pending: TimelineEntry[] | null = [];
   for (const { entry } of entries) {
-    if (isFault(entry) || entry.kind === 'revision-changed') pending?.push(entry);
+    if (mayExplainIncident(entry) || entry.kind === 'revision-changed') pending?.push(entry);
     if (entry.kind === 'incident-mitigated' || entry.kind === 'incident-resolved') pending ??= [];
     if (entry.kind !== 'incident-opened' && entry.kind !== 'incident-reopened') continue;
     causes.push(...(pending ?? []));
@@ -28,7 +28,8 @@ export function listCauses({ entries }: ReportSubject): readonly TimelineEntry[]
 /** Returns the entry that found the first of the incident's problems, if that came before the opening. */
 export function findFirstFault(subject: ReportSubject, openedAt: number): TimelineEntry | undefined {
   const { entries, onset, record } = subject;
-  if (onset === null) return listCauses(subject).find((entry) => isFault(entry) && entry.happenedAt <= openedAt);
+  if (onset === null)
+    return listCauses(subject).find((entry) => mayExplainIncident(entry) && entry.happenedAt <= openedAt);
   const kinds = new Set<string | undefined>(record.problems.map(({ kind }) => kind));
   const isOwn = ({ kind, finding, recordedAt, happenedAt }: TimelineEntry): boolean =>
     kind === 'finding-appeared' &&

@@ -19,16 +19,16 @@ const PERSONALITIES: Record<number, number[]> = { 2: [1], 3: [13], 4: [3, 13, 14
 export function predictFate(instance: MemberInstance, context: EvacuationContext): Fate {
   const { evacuateMode: mode, devices, isRunning, placementGroup } = instance;
   if (!context.rules.modes.includes(mode)) return { kind: 'unknown', subject: 'mode', name: mode, isRunning };
-  if (mode === 'stop') return predictStop(instance, 'policy');
-  if (mode === 'force-stop' || mode === 'stateful-stop') return predictStop(instance, mode);
+  if (mode === 'stop') return predictStoppedFate(instance, 'policy');
+  if (mode === 'force-stop' || mode === 'stateful-stop') return predictStoppedFate(instance, mode);
   const verdicts = mode === 'auto' ? devices.map((device) => canMove(device, instance, context)) : [];
   const [pinned, unknown] = [devices[verdicts.indexOf(false)], devices[verdicts.indexOf(null)]];
-  if (pinned !== undefined) return predictStop(instance, 'device', pinned.name);
+  if (pinned !== undefined) return predictStoppedFate(instance, 'device', pinned.name);
   if (unknown !== undefined) return { kind: 'unknown', subject: 'device', name: unknown.name, isRunning };
   const isLive = mode === 'live-migrate' || (mode === 'auto' && isStatefulVm(instance));
   if (listTargets(instance, context).length === 0) {
     const keepsRunning = isLive && isRunning && !context.rules.has('stopsWithoutTarget');
-    return keepsRunning ? { kind: 'left-running' } : predictStop(instance, 'no-target');
+    return keepsRunning ? { kind: 'left-running' } : predictStoppedFate(instance, 'no-target');
   }
   if (placementGroup !== null) return { kind: 'unknown', subject: 'placement', name: placementGroup, isRunning };
   const isRemote = isRemotePool(findRootPool(instance), context);
@@ -39,7 +39,7 @@ export function predictFate(instance: MemberInstance, context: EvacuationContext
   return instance.isEphemeral ? { kind: 'deleted' } : { kind: 'migrated', copiesDisk: !isRemote };
 }
 
-function predictStop(instance: MemberInstance, cause: StopCause, device: string | null = null): Fate {
+function predictStoppedFate(instance: MemberInstance, cause: StopCause, device: string | null = null): Fate {
   if (!instance.isRunning) return { kind: 'unaffected' };
   return instance.isEphemeral ? { kind: 'deleted' } : { kind: 'stopped', cause, device };
 }

@@ -1,9 +1,11 @@
 /**
  * The life of one alert or warning: pending when monitoring first sees its problem, firing once it is reported, and
- * resolved when the problem has stayed away for two probes.
+ * resolved when the problem has stayed away for two probes. Flapping is a flag of a firing notice, which then keeps firing
+ * through the returns of its problem. A notice is dropped while its problem is accepted, and unchanged while it is out of sight.
  *
  * Invariant: a notice clears only if the record of problems says so, and depends on no other notice.
  */
+import { assertNever } from '../common/assert-never.ts';
 import { DAY_MS, HOUR_MS } from '../time/units.ts';
 import { toConditionKey, type Condition, type Notice } from './watch-state.ts';
 import { toProblemKey } from '../observation/known-problems.ts';
@@ -38,7 +40,7 @@ export interface NoticeInput {
   readonly isAcknowledgedOutage: boolean;
 }
 
-/** Only `fireNotice` makes a notice fire. */
+/** Advances every notice by one probe. A notice can become pending here, but only `fireNotice` makes it fire. */
 export function advanceNotices(before: readonly Notice[], input: NoticeInput): readonly Notice[] {
   const { at, present, problems } = input;
   const notices = new Map(
@@ -69,6 +71,7 @@ export function advanceNotices(before: readonly Notice[], input: NoticeInput): r
     .filter(({ state, starts }) => state !== 'resolved' || starts.length > 0);
 }
 
+/** A notice of Lockstep 0.4.0 has no subject, so it passes to each matching condition, which is then not reported again. */
 function adoptLegacyNotices(notices: readonly Notice[], present: readonly Condition[]): readonly Notice[] {
   return notices.flatMap((notice) => {
     if (notice.isLegacy !== true) return notice;
@@ -90,7 +93,7 @@ function isWithdrawn(notice: Notice, problem: OpenProblem | undefined, { seesOff
   return problem === undefined || (notice.level === 'alert' && !problem.isAlert) || isUrgent(notice);
 }
 
-/** Times in the future are from before the clock was set back. */
+/** Drops the starts outside the flapping window. A time in the future is from before the clock was set back. */
 function expireTimes(notice: Notice, at: number): Notice {
   return {
     ...notice,
@@ -100,30 +103,58 @@ function expireTimes(notice: Notice, at: number): Notice {
   };
 }
 
-function markPresent(notice: Notice, occurrence: number | null, input: NoticeInput): Notice {
-  const { at, isAttended } = input;
+/** What it means for a notice that a probe shows its condition. */
+type Appearance =
+  /** The condition has lasted since the previous probe. */
+  | 'continues'
+  /** A flapping condition has now stayed for its hold time, so it is reported as an ordinary one. */
+  | 'became-steady'
+  /** The condition is new, or its last notice was resolved. */
+  | 'appeared'
+  /** The condition is back, and people believe that it has ended. */
+  | 'relapsed'
+  | 'began-flapping'
+  | 'flapped-too-long'
+  /** The condition is back, but people were never told that it had ended, so they are not told again. */
+  | 'returned-unannounced';
+
+/** `occurrence` is the start of the notice's problem. The first case that applies decides. */
+function classifyAppearance(notice: Notice, occurrence: number | null, input: NoticeInput): Appearance {
   const { level, state, clearedAt, isFlapping } = notice;
-  const hasReturned = occurrence !== null && notice.occurrence !== null && occurrence > notice.occurrence;
-  if (clearedAt === null && !hasReturned) {
-    const isSteady = isFlapping && at - notice.since >= FLAPPING[level].holdMs;
-    return isSteady
-      ? {
-          ...notice,
-          occurrence,
-          state: 'pending',
-          since: notice.since + FLAPPING[level].holdMs,
-          starts: [],
-          isFlapping: false,
-        }
-      : { ...notice, occurrence };
+  const isNewOccurrence = occurrence !== null && notice.occurrence !== null && occurrence > notice.occurrence;
+  if (clearedAt === null && !isNewOccurrence)
+    return isFlapping && input.at - notice.since >= FLAPPING[level].holdMs ? 'became-steady' : 'continues';
+  if (state === 'resolved') return 'appeared';
+  if (isFlapping) return hasFlappedTooLong(notice, input) ? 'flapped-too-long' : 'returned-unannounced';
+  if (isToldOnce(notice)) return 'returned-unannounced';
+  // Monitoring did not see the problem end, so a command or a run did, and has told people.
+  if (isNewOccurrence && clearedAt === null) return 'relapsed';
+  // The incident was mitigated or resolved in the meantime.
+  if (isNewOccurrence && level === 'alert' && !input.isAttended) return 'relapsed';
+  return notice.starts.length + 1 >= FLAPPING_STARTS ? 'began-flapping' : 'returned-unannounced';
+}
+
+function markPresent(notice: Notice, occurrence: number | null, input: NoticeInput): Notice {
+  const starts = isToldOnce(notice) ? [] : [...notice.starts, input.at].slice(-FLAPPING_STARTS);
+  const restarted = { ...notice, since: input.at, occurrence, clearedAt: null, starts };
+  const appearance = classifyAppearance(notice, occurrence, input);
+  switch (appearance) {
+    case 'continues':
+      return { ...notice, occurrence };
+    case 'became-steady': {
+      const since = notice.since + FLAPPING[notice.level].holdMs;
+      return { ...notice, occurrence, state: 'pending', since, starts: [], isFlapping: false };
+    }
+    case 'appeared':
+    case 'relapsed':
+    case 'began-flapping':
+    case 'flapped-too-long':
+      return { ...restarted, state: 'pending' };
+    case 'returned-unannounced':
+      return restarted;
+    default:
+      return assertNever(appearance);
   }
-  const starts = isToldOnce(notice) ? [] : [...notice.starts, at].slice(-FLAPPING_STARTS);
-  // People believe that it is over if a command or a run has seen it end, or if its incident has ended.
-  const isRelapse = hasReturned && !isToldOnce(notice) && (clearedAt === null || (level === 'alert' && !isAttended));
-  const isNews =
-    state === 'resolved' ||
-    (isFlapping ? hasFlappedTooLong(notice, input) : isRelapse || starts.length === FLAPPING_STARTS);
-  return { ...notice, state: isNews ? 'pending' : state, since: at, occurrence, clearedAt: null, starts };
 }
 
 /** One acknowledgment must not silence an outage that keeps returning, and may last longer each time. */
@@ -136,6 +167,7 @@ const RETELL_AFTER_MS = 15 * 60_000;
 /** After this many such reports, a problem that goes up and down is news only at a new peak. */
 const MAX_RETOLD = 3;
 
+/** Marks a firing notice as `worse` if its problem has grown since it was reported, so that it is reported again. */
 function trackExtent(notice: Notice, extent: number, at: number): Notice {
   const { state, extent: told, retold = [] } = notice;
   if (state !== 'firing' || told === undefined) return { ...notice, extent, worse: undefined };
@@ -146,18 +178,23 @@ function trackExtent(notice: Notice, extent: number, at: number): Notice {
   return { ...notice, worse: undefined, extent: retold.length < MAX_RETOLD ? Math.min(told, extent) : told };
 }
 
-/** Its return is no news, unless it has been absent for `holdMs`. */
+/** A note or an offer needs no action, so its return is posted only after it has been absent for `holdMs`. */
 function isToldOnce({ level }: Notice): boolean {
   return level === 'note' || level === 'offer';
 }
 
+/** Whether the condition has been absent for long enough to resolve its notice. */
+function hasStayedAway(notice: Notice, at: number): boolean {
+  const { level, state, clearedAt, isFlapping } = notice;
+  if (isFlapping || (isToldOnce(notice) && state === 'firing')) return at - (clearedAt ?? at) >= FLAPPING[level].holdMs;
+  // Nobody waits for the end of an unreported notice, and an urgent one must be free to fire again at once.
+  if (state === 'pending' || isUrgent(notice)) return true;
+  return clearedAt !== null;
+}
+
 function markCleared(notice: Notice, at: number): Notice {
-  const isHeld = notice.isFlapping || (isToldOnce(notice) && notice.state === 'firing');
-  const isConfirmed = isHeld
-    ? at - (notice.clearedAt ?? at) >= FLAPPING[notice.level].holdMs
-    : notice.clearedAt !== null || notice.state === 'pending' || isUrgent(notice);
   const cleared = { ...notice, clearedAt: notice.clearedAt ?? at, worse: undefined };
-  if (!isConfirmed) return cleared;
+  if (!hasStayedAway(notice, at)) return cleared;
   return { ...cleared, state: 'resolved', starts: notice.isFlapping ? [] : notice.starts, isFlapping: false };
 }
 

@@ -1,6 +1,6 @@
 /**
  * What monitoring has told people about a cluster's problems. Whether a problem exists is in the record of problems.
- * The transitions are in `notice-lifecycle.ts` and `decide.ts`. Times are epoch ms.
+ * The transitions are in `notice-lifecycle.ts` and `all-clear.ts`. Times are epoch ms.
  */
 import { type ProblemId, toProblemKey } from '../observation/known-problems.ts';
 import type { ProblemKind } from '../diagnosis/problem-sources.ts';

@@ -1,27 +1,7 @@
 /** Summarizes the state of a cluster's members in a headline that is short enough for a push notification. */
-import { listDownHosts, listSlowHosts } from '../../domain/diagnosis/health.ts';
-import type { Diagnosis } from '../../domain/diagnosis/types.ts';
-import type { MemberState } from '../../domain/cluster/member-state.ts';
-import { inflect, listAll } from '../../text/grammar.ts';
+import type { MemberStateEntry } from '../../domain/diagnosis/member-states.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
-
-export interface MemberStateEntry {
-  readonly member: string;
-  readonly state: MemberState;
-  /** Whether the host of an unreachable member is down. */
-  readonly isDown?: boolean;
-  readonly isSlow?: boolean;
-}
-
-export function listMemberStates(diagnosis: Diagnosis): readonly MemberStateEntry[] {
-  const down = listDownHosts(diagnosis);
-  return diagnosis.members.map(({ member, reachable, phase }) => ({
-    member,
-    state: reachable ? phase : 'unreachable',
-    isDown: down.includes(member),
-    isSlow: listSlowHosts(diagnosis).some((host) => host.member === member),
-  }));
-}
+import { inflect, listAll } from '../../text/grammar.ts';
 
 /** Maximum number of members named in the headline. Longer lists are shown as a count. */
 const MAX_NAMES = 3;

@@ -1,4 +1,4 @@
-/** The text of the `ok-to-stop` card. The reasons against a stop are in `../stop-gate.ts`. */
+/** The text of the `ok-to-stop` card. The reasons against a stop are in `src/text/stop-gate.ts`. */
 import type { OkToStopData } from '../../json/data.ts';
 import { isInterrupted } from '../../domain/maintenance/instance-fate.ts';
 import type { InstanceFate, QuorumMargin, StopCheck } from '../../domain/maintenance/stop-results.ts';

@@ -4,7 +4,7 @@ import { listDowntimes } from '../../domain/incident/instance-downtime.ts';
 import { findImpact } from '../../domain/incident/incident-impact.ts';
 import { toDisplayName } from '../../domain/common/person.ts';
 import type { Incident } from '../../domain/incident/incident.ts';
-import { findFirstFault, getDetectionTime, isFault, listCauses } from '../../domain/incident/post-mortem.ts';
+import { findFirstFault, getDetectionTime, mayExplainIncident, listCauses } from '../../domain/incident/post-mortem.ts';
 import { listWorstProblems, type ReportSubject } from '../../domain/incident/report-subject.ts';
 import {
   buildSwimlanes,
@@ -160,10 +160,10 @@ function listCauseClauses(subject: ReportSubject): readonly (string | false)[] {
   const titles =
     subject.problems.length > 0
       ? listWorstProblems(subject).map(({ title }) => title)
-      : causes.filter(isFault).map(({ text }) => text);
+      : causes.filter(mayExplainIncident).map(({ text }) => text);
   const faults = [...new Set(titles.map(quoteOutput))];
   const more = faults.length > MAX_CAUSES ? [plural(faults.length - MAX_CAUSES, 'more problem')] : [];
-  const later = subject.entries.find(({ entry }) => isFault(entry))?.entry;
+  const later = subject.entries.find(({ entry }) => mayExplainIncident(entry))?.entry;
   const none =
     later === undefined
       ? 'no recorded finding explains the incident'
@@ -311,7 +311,7 @@ export function selectKeyEvents({ entries, runs }: ReportSubject): { events: rea
   );
   const events = all.filter(({ entry }) => !isHealthyKind(entry.finding) && !isOwnNote(entry));
   const detected = events.find(({ entry }) =>
-    isFault(entry.kind === 'watch-said' ? { ...entry, kind: 'finding-appeared' } : entry),
+    mayExplainIncident(entry.kind === 'watch-said' ? { ...entry, kind: 'finding-appeared' } : entry),
   );
   // The opening of the incident by monitoring would repeat the detection.
   const isRepetition = ({ entry }: StoryEvent): boolean =>

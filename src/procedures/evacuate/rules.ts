@@ -31,12 +31,9 @@ import {
 import type { ProcedureRules } from '../procedure.ts';
 import { toStopReason } from '../shared/stop-reasons.ts';
 import { getDaemonRules } from '../../domain/observation/daemon-rules.ts';
-import {
-  checkHalfUpgraded,
-  checkMoves,
-  findMaintenanceFacts,
-  getBlockerCheck,
-} from '../../domain/maintenance/stop-gate.ts';
+import { getBlockerCheck } from '../../domain/maintenance/stop-gate.ts';
+import { checkHalfUpgraded, checkMoves } from '../../domain/maintenance/stop-checks/instances.ts';
+import { findMaintenanceFacts } from '../../domain/maintenance/stop-checks/gate-input.ts';
 import type { EvacuationOptions, RestoreTypes, ReturningInstance } from '../../domain/plan/operations/evacuation.ts';
 import type { InstanceRef, Workload } from '../../domain/observation/maintenance-facts.ts';
 

@@ -6,7 +6,7 @@
 import { memberNames, type MemberName, type RunId } from '../../domain/common/ids.ts';
 import { needsReboot } from '../../domain/diagnosis/shared/reboot-need.ts';
 import { buildNextCommand } from '../../domain/remediation/next-command.ts';
-import { findMaintenanceFacts } from '../../domain/maintenance/stop-gate.ts';
+import { findMaintenanceFacts } from '../../domain/maintenance/stop-checks/gate-input.ts';
 import type { EvacuationOptions, RebootTypes } from '../../domain/plan/operations/evacuation.ts';
 import type { OperationRequest, PlannedOperation } from '../../domain/plan/operations/requests.ts';
 import type { InstanceFate } from '../../domain/maintenance/stop-results.ts';

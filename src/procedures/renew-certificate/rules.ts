@@ -17,7 +17,7 @@ import { checkCertificateGate, findCertificateBlockers } from './guards.ts';
 import { findNewCertificate, type Renewal, selectRenewal } from './selection.ts';
 import { buildCertificateStages } from './stages.ts';
 import { buildStartTargets, verifyDaemons } from '../shared/start.ts';
-import { findMaintenanceFacts } from '../../domain/maintenance/stop-gate.ts';
+import { findMaintenanceFacts } from '../../domain/maintenance/stop-checks/gate-input.ts';
 import { getDaemonRules } from '../../domain/observation/daemon-rules.ts';
 import { renewByHand } from './by-hand.ts';
 

@@ -4,6 +4,7 @@
  * blocks the change.
  */
 import { isSkewFailure, findNewestFatal } from '../../domain/diagnosis/facts/log-analysis.ts';
+import { DISK_FACTOR } from '../../domain/diagnosis/shared/disk-space.ts';
 import { getFindingTraits, type FindingKind } from '../../domain/finding/finding-kinds.ts';
 import { isSupported, type MemberFacts, type SnapChange } from '../../domain/observation/observation.ts';
 import { guardHealing } from './healing.ts';
@@ -16,8 +17,6 @@ import { listLiving } from '../../domain/cluster/history.ts';
 import { getClockSpreadMs, MAX_CLOCK_SKEW_MS } from '../../domain/cluster/freshness.ts';
 import { isUnasked } from '../../domain/cluster/host-state.ts';
 
-/** Required free disk space, as a multiple of the size of the database directory. */
-const DISK_FACTOR = 3;
 /** Statuses of snapd changes that are not in progress. A change in `Wait` has finished and is waiting for a reboot. */
 const SETTLED = new Set(['Done', 'Error', 'Hold', 'Undone', 'Wait']);
 

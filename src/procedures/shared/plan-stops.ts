@@ -6,7 +6,7 @@ import { hasReachedLeader } from '../../domain/diagnosis/shared/version-skew.ts'
 import type { StepParams } from '../../domain/plan/step-kinds.ts';
 import { getFindingTraits } from '../../domain/finding/finding-kinds.ts';
 import { losesWrites, predictStop, type StopForecast } from '../../domain/maintenance/predict-stop.ts';
-import { toQuorumBlocker } from '../../domain/maintenance/stop-gate.ts';
+import { toQuorumBlocker } from '../../domain/maintenance/stop-checks/quorum.ts';
 import type { PlanWarningParams } from '../../domain/plan/plan-params.ts';
 import { getStepTraits } from '../../domain/run/step-traits.ts';
 import { inPhase, type PlannerContext, type ReachedMember } from './planner-context.ts';

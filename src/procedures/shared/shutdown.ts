@@ -3,7 +3,7 @@ import { isOnline } from '../../domain/cluster/liveness.ts';
 import type { MemberName } from '../../domain/common/ids.ts';
 import type { StepParams } from '../../domain/plan/step-kinds.ts';
 import { getDaemonRules } from '../../domain/observation/daemon-rules.ts';
-import { findMaintenanceFacts } from '../../domain/maintenance/stop-gate.ts';
+import { findMaintenanceFacts } from '../../domain/maintenance/stop-checks/gate-input.ts';
 import type { RunningOperation } from '../../domain/observation/maintenance-facts.ts';
 import type { Plan } from '../../domain/plan/plan.ts';
 import { getStepTraits } from '../../domain/run/step-traits.ts';

@@ -1,7 +1,8 @@
 /** Asks the stop gate from within an operation, and turns its blockers into refusal reasons. */
 import type { MemberName } from '../../domain/common/ids.ts';
 import type { StopTime } from '../../domain/maintenance/running-operations.ts';
-import { assessStop, type StopGateInput } from '../../domain/maintenance/stop-gate.ts';
+import { assessStop } from '../../domain/maintenance/stop-gate.ts';
+import type { StopGateInput } from '../../domain/maintenance/stop-checks/gate-input.ts';
 import type { StopAssessment, StopBlocker } from '../../domain/maintenance/stop-results.ts';
 import type { PlannerContext } from './planner-context.ts';
 import type { Reason } from './reasons.ts';

@@ -14,8 +14,8 @@ async function runWithHandlers(
   const program = `
     import { createServer } from 'node:net';
     import { WebSocket } from 'ws';
-    import { createLog } from '../dist/src/adapters/system/log.js';
-    import { installUncaughtErrorHandlers } from '../dist/src/cli/uncaught-errors.js';
+    import { createLog } from './dist/src/adapters/system/log.js';
+    import { installUncaughtErrorHandlers } from './dist/src/cli/service/uncaught-errors.js';
     const log = createLog({ level: 'info' });
     log.registerSecret('xoxb-secret-of-a-workspace');
     installUncaughtErrorHandlers(log, ${isHandled});

@@ -2,7 +2,6 @@
 import { describe, expect, test } from 'vitest';
 import { err, ok } from '../../../src/domain/common/result.ts';
 import { isInterrupted } from '../../../src/domain/maintenance/instance-fate.ts';
-import { canClear } from '../../../src/domain/maintenance/stop-gate.ts';
 import type { MemberInstance, RunningOperation, Workload } from '../../../src/domain/observation/maintenance-facts.ts';
 import { withDeclared } from '../../support/observation/dead-members.ts';
 import {
@@ -90,11 +89,10 @@ describe('quorum', () => {
     expect(assessM1({ scope: 'daemon', maintenance }, { members }).blockers).toEqual([]);
   });
 
-  test('blocks the only voter of two members for good, but not the stand-by', () => {
+  test('blocks the only voter of two members, but not the stand-by', () => {
     const assess = (raft: ReturnType<typeof buildRaft>) =>
       assessM1({}, { members: threeMemberSpecs({ facts: { raft } }).slice(0, 2) }).blockers;
     expect(assess(buildRaft('voter', 'stand-by'))).toEqual([{ kind: 'only-voter' }]);
-    expect(canClear({ kind: 'only-voter' })).toBe(false);
     expect(assess(buildRaft('stand-by', 'voter'))).toEqual([]);
   });
 

@@ -1,7 +1,8 @@
 /** Builds assessments by hand, and plays them through the monitoring decisions and the stored state. */
 import { parseWatchState, serializeWatchState } from '../../../src/app/problems/stored-notices.ts';
 import type { Alert, Assessment } from '../../../src/domain/watch/assessment.ts';
-import { decideNotifications, type WatchConditions } from '../../../src/domain/watch/decide.ts';
+import { decideNotifications } from '../../../src/domain/watch/decide.ts';
+import type { WatchConditions } from '../../../src/domain/watch/pass.ts';
 import { INITIAL_WATCH_STATE } from '../../../src/domain/watch/watch-state.ts';
 import { aFinding } from '../../support/decisions/finding.ts';
 import { toProblemKey } from '../../../src/domain/observation/known-problems.ts';

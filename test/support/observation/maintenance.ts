@@ -2,7 +2,8 @@
 import { withTestedLinks } from './links.ts';
 import { requireMemberName } from '../../../src/domain/common/ids.ts';
 import { ok } from '../../../src/domain/common/result.ts';
-import { assessStop, type StopGateInput } from '../../../src/domain/maintenance/stop-gate.ts';
+import { assessStop } from '../../../src/domain/maintenance/stop-gate.ts';
+import type { StopGateInput } from '../../../src/domain/maintenance/stop-checks/gate-input.ts';
 import type { StopAssessment } from '../../../src/domain/maintenance/stop-results.ts';
 import type {
   InstanceDevice,

@@ -2,7 +2,7 @@
 import { okToStopMessage } from '../../../src/chat/views/ok-to-stop.ts';
 import { requireMemberName } from '../../../src/domain/common/ids.ts';
 import { err, ok } from '../../../src/domain/common/result.ts';
-import { findMaintenanceFacts } from '../../../src/domain/maintenance/stop-gate.ts';
+import { findMaintenanceFacts } from '../../../src/domain/maintenance/stop-checks/gate-input.ts';
 import type { MaintenanceFacts, MaintenanceObservation } from '../../../src/domain/observation/maintenance-facts.ts';
 import {
   assessM1,

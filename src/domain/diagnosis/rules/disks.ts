@@ -9,9 +9,9 @@ import type { DisksParams, LowSpace, LowThinPool } from '../../finding/kinds/dis
 import type { KnownProblem, ProblemEnd } from '../../observation/known-problems.ts';
 import type { DiskFacts, MemberFacts } from '../../observation/observation.ts';
 import { type DiagnosisContext, findCurrentFatal, type ReachableMember } from '../diagnosis-context.ts';
-import { hostEvidence, lineEvidence, reportIfAny } from '../shared/rule-helpers.ts';
 import {
   DATABASE_SUBJECT,
+  DISK_FACTOR,
   type FileSystem,
   findLowMetadata,
   hasLittleSpace,
@@ -23,10 +23,9 @@ import {
   toLoopSubject,
 } from '../shared/disk-space.ts';
 import { getThinPoolName, listPoolUsers, toStorageSubject } from '../shared/pool-state.ts';
+import { hostEvidence, lineEvidence, reportIfAny } from '../shared/rule-helpers.ts';
 import { has, isAbout, onMember, onStorage, type SourceTable } from '../shared/sources.ts';
 
-/** Required free space as a multiple of the database size: room for the backup, the database and one more copy. */
-const DISK_FACTOR = 3;
 /** Minimum free space. A raft segment is 8 MiB, and LXD stops writing when there is no room for a few segments. */
 const MIN_FREE_BYTES = 64 * 1024 * 1024;
 

@@ -10,7 +10,12 @@ import { createFinding, type Evidence, type Finding } from '../../finding/findin
 import type { SchemaParams } from '../../finding/kinds/schema.ts';
 import { type DiagnosisContext, findCurrentFatal, type ReachableMember } from '../diagnosis-context.ts';
 import { binaryEvidence, failureEvidence, reportIfAny, rowEvidence } from '../shared/rule-helpers.ts';
-import { getLoggedSchema, getMigratedSchema, hasOlderSchema, listRowsAhead } from '../shared/schema-versions.ts';
+import {
+  getLoggedSchema,
+  getMigratedSchema,
+  hasOlderSchema,
+  listRowsWithNewerSchema,
+} from '../shared/schema-versions.ts';
 import { hasBuild, onAnyMember, OWN_VERSION, type SourceTable } from '../shared/sources.ts';
 import { listComparedRows, listMeasuredMembers, type MeasuredMember } from '../shared/version-skew.ts';
 
@@ -41,7 +46,7 @@ function checkSchemaTooNew(context: DiagnosisContext): readonly Finding[] {
 }
 
 function checkRowsAhead(context: DiagnosisContext): readonly Finding[] {
-  const ahead = listRowsAhead(context);
+  const ahead = listRowsWithNewerSchema(context);
   if (ahead.length === 0) return [];
   const owners = context.members.filter(({ member }) => ahead.some(({ name }) => name === member));
   const blocked = context.reached.filter((node) => node.phase === 'waiting' || failsWith(node, 'behind_fatal'));

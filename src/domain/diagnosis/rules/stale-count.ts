@@ -20,7 +20,7 @@ import {
   reportIfAny,
   rowEvidence,
 } from '../shared/rule-helpers.ts';
-import { listRowsAhead } from '../shared/schema-versions.ts';
+import { listRowsWithNewerSchema } from '../shared/schema-versions.ts';
 import { ALL_VERSIONS, hasBuild, onAnyMember, OWN_VERSION, type SourceTable } from '../shared/sources.ts';
 import {
   areAllMeasured,
@@ -197,7 +197,7 @@ export function deadRowRules(context: DiagnosisContext): readonly Finding[] {
   if (owners.length === 0 || differingRows.some((row) => !belongsToAny(row, unreachable))) return [];
   if (nodes.some((node) => getEffectiveCount(node) !== common.extensions)) return [];
   // `row-ahead` reports a row with a newer schema, which Lockstep never changes.
-  if (listRowsAhead(context).length > 0) return [];
+  if (listRowsWithNewerSchema(context).length > 0) return [];
   const isAnyOnline = context.members.some(isReady);
   const blocked = nodes.filter(isDown);
   const isHigher = differingRows.some((row) => row.apiExtensions > common.extensions);

@@ -6,6 +6,9 @@ import type { FreeSpace, LocalPool } from '../../observation/storage-facts.ts';
 import type { ReachableMember } from '../diagnosis-context.ts';
 import { getZpool } from './pool-state.ts';
 
+/** Required free space as a multiple of the database size: room for the backup, the database and one more copy. */
+export const DISK_FACTOR = 3;
+
 const DISK_CRITICAL_BYTES = 8 * 1024 * 1024;
 /** dqlite creates a few files for every segment and snapshot. */
 const MIN_FREE_INODES = 16;

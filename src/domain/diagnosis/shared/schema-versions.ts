@@ -29,7 +29,7 @@ export function getLoggedSchema(node: ReachableMember, pattern: 'schema_too_new'
  * Lists the rows whose schema the database is not known to have and a reachable member does not support. A row that
  * matches its own member's binary is left out, because it belongs to an upgrade in progress.
  */
-export function listRowsAhead(context: DiagnosisContext): readonly MemberRow[] {
+export function listRowsWithNewerSchema(context: DiagnosisContext): readonly MemberRow[] {
   const migrated = getMigratedSchema(context);
   return (context.rows?.rows ?? []).filter(({ name, schema }) => {
     const owner = context.reached.find(({ member }) => member === name);

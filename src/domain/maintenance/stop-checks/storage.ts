@@ -1,10 +1,10 @@
 /** The stop gate's checks of local storage. */
-import { memberNames, type MemberName } from '../common/ids.ts';
-import type { DiagnosisContext, ReachableMember } from '../diagnosis/diagnosis-context.ts';
-import { listPoolsInState, listUnmeasuredPools } from '../diagnosis/shared/pools.ts';
-import { assessZfsAtBoot } from '../diagnosis/shared/zfs-module.ts';
-import type { StopAssessment, StopBlocker, StopNote } from './stop-results.ts';
-import type { MemberInstance } from '../observation/maintenance-facts.ts';
+import { memberNames, type MemberName } from '../../common/ids.ts';
+import type { DiagnosisContext, ReachableMember } from '../../diagnosis/diagnosis-context.ts';
+import { listPoolsInState, listUnmeasuredPools } from '../../diagnosis/shared/pools.ts';
+import { assessZfsAtBoot } from '../../diagnosis/shared/zfs-module.ts';
+import type { StopAssessment, StopBlocker, StopNote } from '../stop-results.ts';
+import type { MemberInstance } from '../../observation/maintenance-facts.ts';
 
 /** `affected` are the instances that would be stopped or moved. */
 export function checkOwnPools({ facts }: ReachableMember, affected: readonly MemberInstance[]): readonly StopBlocker[] {

@@ -1,0 +1,152 @@
+/** Checks that an evacuation would lose no instance, and would not fail halfway. */
+import { hasLiveRead } from '../../cluster/freshness.ts';
+import { type MemberName, memberNames } from '../../common/ids.ts';
+import type { DiagnosisContext } from '../../diagnosis/diagnosis-context.ts';
+import { isReplacedByOtherRelease } from '../../diagnosis/facts/installed-binary.ts';
+import { getDaemonRules } from '../../observation/daemon-rules.ts';
+import type { InstanceRef, MemberInstance } from '../../observation/maintenance-facts.ts';
+import type { MemberFacts } from '../../observation/observation.ts';
+import {
+  crashesEvacuation,
+  type EvacuationContext,
+  failsOnProtection,
+  failsToRefresh,
+  failsWithoutTarget,
+  isInterrupted,
+  isStatefulVm,
+  leavesVolume,
+  listTargets,
+  predictFate,
+} from '../instance-fate.ts';
+import type { Fate, StopBlocker } from '../stop-results.ts';
+import { checkOwnPools, checkSilentPools, noteUnmeasuredPools } from './storage.ts';
+import { type CheckResult, readOwn, type StopGateInput } from './gate-input.ts';
+import {
+  checkTargetLinks,
+  checkTargets,
+  isTarget,
+  listPossibleTargets,
+  listUnavailable,
+  noteUncheckedTargets,
+} from './targets.ts';
+
+/** A daemon whose binary apt has replaced may be unable to start an instance that is moved to it, or stopped on it. */
+export function checkHalfUpgraded({ reached }: DiagnosisContext): readonly StopBlocker[] {
+  const members = memberNames(reached.filter(({ facts }) => isReplacedByOtherRelease(facts)));
+  return members.length === 0 ? [] : [{ kind: 'half-upgraded', members }];
+}
+
+export function checkInstances(context: DiagnosisContext, input: StopGateInput): CheckResult {
+  const reading = readOwn(input, ({ workload }) => workload);
+  if (!reading.ok) return { blockers: [{ kind: 'unknown', check: 'instances', text: reading.error }] };
+  const own = context.reached.find(({ member }) => member === input.member);
+  // The daemon picks targets from the nodes table as it reads it, so another member's reading would prove nothing.
+  if (own === undefined || !hasLiveRead(own))
+    return { blockers: [{ kind: 'unknown', check: 'instances', text: null }] };
+  const evacuation = {
+    workload: reading.value,
+    targets: reading.value.members
+      .map(({ name }) => name)
+      .filter((name) => name !== input.member && isTarget(context, name)),
+    rules: getDaemonRules(context.pkg, own.facts.api?.version ?? null, own.version),
+  };
+  const isEvacuated = own.liveRow?.state === 'evacuated';
+  const instances = reading.value.instances.map((instance) =>
+    predictInstance(instance, evacuation, { isEvacuated, stopsInPlace: input.stopsInPlace === true }),
+  );
+  const moved = selectByFate(instances, 'migrated', 'live-migrated', 'moved', 'unknown');
+  const touched = [...moved, ...instances.filter(({ isRunning }) => isRunning)];
+  const listArrivals = (member: MemberName): readonly MemberInstance[] =>
+    moved.filter((instance) => listTargets(instance, evacuation).includes(member));
+  const needsEvacuation = !isEvacuated && (input.alwaysEvacuates === true || instances.some((one) => one.isRunning));
+  return {
+    fates: instances.map(({ project, name, fate }) => ({ project, name, fate })),
+    blockers: [
+      ...(needsEvacuation ? checkOwnResources(own.facts, evacuation) : []),
+      ...checkOwnPools(own, touched),
+      ...checkSilentPools(context, (member) => (member === own.member ? touched : listArrivals(member))),
+      ...checkEachInstance(instances, evacuation, isEvacuated),
+      ...checkMoves(moved, evacuation),
+      ...checkTargets(context, evacuation, moved),
+      ...checkTargetLinks(context, own, listPossibleTargets(evacuation, moved)),
+    ],
+    notes: [...noteUncheckedTargets(context, evacuation, moved), ...noteUnmeasuredPools(context, listArrivals)],
+  };
+}
+
+type PredictedInstance = MemberInstance & { readonly fate: Fate };
+
+function predictInstance(
+  original: MemberInstance,
+  evacuation: EvacuationContext,
+  { isEvacuated, stopsInPlace }: { readonly isEvacuated: boolean; readonly stopsInPlace: boolean },
+): PredictedInstance {
+  const instance = isEvacuated || stopsInPlace ? { ...original, evacuateMode: 'stop' } : original;
+  const fate = predictFate(instance, evacuation);
+  if (fate.kind !== 'stopped') return { ...instance, fate };
+  // An evacuated member is not evacuated again, so whatever still runs there stops with the host.
+  if (isEvacuated) return { ...instance, fate: { kind: 'left-running' } };
+  return { ...instance, fate: stopsInPlace ? { ...fate, cause: 'requested' } : fate };
+}
+
+function selectByFate(
+  instances: readonly PredictedInstance[],
+  ...kinds: readonly Fate['kind'][]
+): readonly PredictedInstance[] {
+  return instances.filter(({ fate }) => kinds.includes(fate.kind));
+}
+
+/** Lists the instances whose own configuration would make the evacuation or the restore fail, or would lose them. */
+function checkEachInstance(
+  instances: readonly PredictedInstance[],
+  evacuation: EvacuationContext,
+  isEvacuated: boolean,
+): readonly StopBlocker[] {
+  // The daemon checks whether an instance can move before it applies the request's mode, so its own mode counts here.
+  const inspected = isEvacuated ? [] : evacuation.workload.instances;
+  // The evacuation starts these stopped instances on their target, so the restore has to move them as running ones.
+  const started = instances.filter(({ fate }) => fate.kind === 'moved' && fate.isStarted);
+  const stopped = [...instances.filter(({ fate }) => isInterrupted(fate)), ...started];
+  const arriving = [...selectByFate(instances, 'migrated', 'live-migrated'), ...started];
+  const live = [
+    ...selectByFate(instances, 'live-migrated'),
+    ...started.filter(({ evacuateMode }) => evacuateMode === 'live-migrate'),
+  ];
+  const suspended = selectByFate(instances, 'stopped').filter(({ evacuateMode }) => evacuateMode === 'stateful-stop');
+  const affected = [
+    ['ephemeral', stopped.filter(({ isEphemeral }) => isEphemeral)],
+    ['evacuation-crash', inspected.filter((instance) => crashesEvacuation(instance, evacuation))],
+    ['not-live', live.filter((instance) => !isStatefulVm(instance))],
+    ['not-refreshable', arriving.filter((instance) => failsToRefresh(instance, evacuation))],
+    ['not-stateful', suspended.filter((instance) => !isStatefulVm(instance))],
+    ['start-protected', stopped.filter(({ isRunning, isStartProtected }) => isRunning && isStartProtected)],
+    ['local-volume', arriving.filter((instance) => leavesVolume(instance, evacuation))],
+    ['no-target', instances.filter((instance) => failsWithoutTarget(instance, evacuation))],
+    ['left-running', selectByFate(instances, 'left-running')],
+  ] as const;
+  return affected.flatMap(([kind, list]): readonly StopBlocker[] =>
+    list.length === 0 ? [] : [{ kind, instances: list.map(toRef) }],
+  );
+}
+
+function checkOwnResources(facts: MemberFacts, { rules }: EvacuationContext): readonly StopBlocker[] {
+  if (!rules.has('needsResourcesToEvacuate')) return [];
+  const [pools, networks] = [listUnavailable(facts.pools), listUnavailable(facts.networks)];
+  return pools.length + networks.length === 0 ? [] : [{ kind: 'resources-unavailable', pools, networks }];
+}
+
+type MoveBlocker = Extract<StopBlocker, { readonly kind: 'has-backups' | 'delete-protected' }>;
+
+/** Lists what would go wrong if these instances moved to another member, in an evacuation or a restore. */
+export function checkMoves(moved: readonly MemberInstance[], evacuation: EvacuationContext): readonly MoveBlocker[] {
+  const backedUp = moved.filter(({ backups }) => backups.length > 0);
+  const blockers: readonly MoveBlocker[] = [
+    { kind: 'has-backups', instances: backedUp.map(toRef), backups: backedUp.flatMap(({ backups }) => backups) },
+    { kind: 'delete-protected', instances: moved.filter((one) => failsOnProtection(one, evacuation)).map(toRef) },
+  ];
+  return blockers.filter(({ instances }) => instances.length > 0);
+}
+
+function toRef({ project, name }: InstanceRef): InstanceRef {
+  return { project, name };
+}
