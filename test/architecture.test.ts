@@ -75,7 +75,7 @@ const ALLOWED_IMPORTS: Readonly<Record<string, readonly string[]>> = {
   ports: ['ports', 'domain', 'chat', 'json'],
   messages: ['messages', 'advice', 'domain', 'json', 'planner', 'procedures', 'text'],
   chat: ['chat', 'advice', 'domain', 'json', 'messages', 'procedures', 'text'],
-  report: ['report', 'domain', 'messages'],
+  report: ['report', 'domain', 'messages', 'text'],
   probe: ['probe', 'domain', 'lxd', 'ports', 'messages', 'text'],
   engine: ['engine', 'advice', 'domain', 'lxd', 'ports', 'probe', 'messages', 'planner', 'procedures'],
   outbox: ['outbox', 'domain', 'ports', 'messages'],
@@ -204,6 +204,51 @@ const PROSE_EXCEPTIONS: Readonly<Record<string, string>> = {
   'src/report/schema.ts': 'field descriptions of the published JSON Schema',
   'src/simulator/': 'imitated LXD and snapd output',
 };
+
+/** The three folders that each have one file per family of findings, and the only files that may import their values. */
+const FAMILY_FOLDERS: Readonly<Record<string, readonly string[]>> = {
+  'src/domain/finding/kinds': ['src/domain/finding/finding-kinds.ts'],
+  'src/domain/diagnosis/rules': ['src/domain/diagnosis/index.ts', 'src/domain/diagnosis/problem-sources.ts'],
+  'src/advice/findings': ['src/advice/finding-advice.ts'],
+};
+
+/** The subfolders of these must not import each other in a cycle. */
+const GROUPED_FOLDERS = [
+  'src/advice',
+  'src/cli',
+  'src/domain/diagnosis',
+  'src/domain/finding',
+  'src/domain/maintenance',
+  'src/domain/plan',
+];
+
+describe('families of findings', () => {
+  const listFamilies = (folder: string) => readdirSync(join(ROOT, folder)).toSorted();
+  const getFamily = (path: string) => (dirname(path) in FAMILY_FOLDERS ? basename(path) : null);
+
+  test.each(Object.keys(FAMILY_FOLDERS))('%s has one file for each family', (folder) => {
+    expect(listFamilies(folder)).toContain('host.ts');
+    expect(listFamilies(folder)).toEqual(listFamilies('src/domain/finding/kinds'));
+  });
+
+  test('no family imports another', () => {
+    const violations = SOURCES.filter(({ path }) => getFamily(path) !== null).flatMap((file) =>
+      listModuleImports(file)
+        .filter(({ path }) => ![null, getFamily(file.path)].includes(getFamily(path)))
+        .map(({ path }) => `${file.path} imports ${path}`),
+    );
+    expect(violations).toEqual([]);
+  });
+
+  test.each(Object.entries(FAMILY_FOLDERS))('only the central tables import values from %s', (folder, tables) => {
+    const importers = SOURCES.filter(({ path, text }) =>
+      [...text.matchAll(/import (?!type )[^;]*? from '(\.[^']+)'/g)].some(
+        ([, name = '']) => dirname(join(dirname(path), name)) === folder,
+      ),
+    );
+    expect(importers.map(({ path }) => path).toSorted()).toEqual(tables);
+  });
+});
 
 describe('architecture rules', () => {
   test('finds source files for every module', () => {
@@ -405,12 +450,29 @@ describe('architecture rules', () => {
   });
 
   test('there are no import cycles, including type-only imports', () => {
-    expect(findCycle()).toBeNull();
+    expect(findCycle((path) => path)).toBeNull();
+  });
+
+  test('modules do not import each other in a cycle', () => {
+    expect(findCycle(getModule)).toBeNull();
+  });
+
+  test.each(GROUPED_FOLDERS)('the subfolders of %s do not import each other in a cycle', (folder) => {
+    const getSubfolder = (path: string) => new RegExp(`^${folder}/([^/]+)/`).exec(path)?.[1];
+    expect(SOURCES.some(({ path }) => getSubfolder(path) !== undefined)).toBe(true);
+    expect(findCycle(getSubfolder)).toBeNull();
   });
 });
 
-function findCycle(): readonly string[] | null {
-  const edges = new Map(SOURCES.map((file) => [file.path, listModuleImports(file).map(({ path }) => path)]));
+/** Finds a cycle among the groups that `getGroup` puts the files in. A file without a group is ignored. */
+function findCycle(getGroup: (path: string) => string | undefined): readonly string[] | null {
+  const edges = new Map<string, string[]>();
+  for (const file of SOURCES) {
+    const group = getGroup(file.path);
+    if (group === undefined) continue;
+    const targets = listModuleImports(file).flatMap(({ path }) => getGroup(path) ?? []);
+    edges.set(group, [...(edges.get(group) ?? []), ...targets.filter((target) => target !== group)]);
+  }
   const done = new Set<string>();
   const walk = (path: string, trail: readonly string[]): readonly string[] | null => {
     const at = trail.indexOf(path);
