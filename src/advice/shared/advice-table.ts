@@ -14,7 +14,7 @@ export interface FindingText {
   readonly cause: string;
 }
 
-export interface KindAdvice<K extends FindingKind> {
+interface KindAdvice<K extends FindingKind> {
   readonly describe: (finding: FindingData<K>, pkg: Packaging) => FindingText;
   /** Drafts what to do about the finding. `remediation-list.ts` puts the steps of all findings in order. */
   readonly steps: (finding: Subject<K>, context: PlannerContext) => StepDraft | readonly StepDraft[];

@@ -1,7 +1,8 @@
 /**
  * Takes whole runs through the service with shell commands, as separate processes of the built CLI.
  *
- * @covers src/cli/*/service*
+ * @covers src/cli/console/service-command.ts src/cli/help/service-syntax.ts
+ * @covers src/cli/query/service-prober.ts src/cli/service/service.ts
  */
 import { spawnSync } from 'node:child_process';
 import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';

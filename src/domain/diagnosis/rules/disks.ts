@@ -47,11 +47,11 @@ export function checkDiskSpace(context: DiagnosisContext): readonly Finding[] {
     bytes: disk.freeBytes,
     ...(lacksInodes(disk) ? { inodes: disk.freeInodes ?? 0 } : {}),
   }));
-  const isFull = affected.some(isDiskFull);
+  const isAnyFull = affected.some(isDiskFull);
   return reportIfAny(affected, {
     kind: 'disk-low',
-    says: { free, factor: DISK_FACTOR, isFull },
-    severity: isFull ? 'critical' : 'warning',
+    says: { free, factor: DISK_FACTOR, isFull: isAnyFull },
+    severity: isAnyFull ? 'critical' : 'warning',
     evidence: affected.map((node) =>
       hostEvidence(node, {
         shows: 'disk',

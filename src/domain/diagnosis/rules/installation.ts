@@ -51,7 +51,7 @@ function checkPackagings(context: DiagnosisContext): readonly Finding[] {
       {
         kind: 'packaging-differs',
         members: memberNames(affected),
-        says: { found: affected.map(({ member, has }) => ({ member, has })) },
+        says: { found: affected.map((node) => ({ member: node.member, has: node.has })) },
       },
       {
         severity: getOutageSeverity(context),
