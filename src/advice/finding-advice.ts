@@ -74,9 +74,14 @@ function formatFindingText<K extends FindingData['kind']>(data: FindingData<K>, 
   return ADVICE[data.kind].describe(data, pkg);
 }
 
-/** The finding's one-line title, without the note that the cluster is otherwise healthy. */
+export function formatFindingName(finding: FindingData, pkg: Packaging): string {
+  return formatFindingText(finding, pkg).name;
+}
+
+/** The finding's name and details on one line, without the note that the cluster is otherwise healthy. */
 export function formatPlainFindingTitle(finding: FindingData, pkg: Packaging): string {
-  return formatFindingText(finding, pkg).title;
+  const { name, details } = formatFindingText(finding, pkg);
+  return details === undefined ? name : `${name}: ${details}`;
 }
 
 /** The finding's title. An advisory about a healthy cluster says so, so that it does not read like an alert. */

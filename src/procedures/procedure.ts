@@ -20,6 +20,7 @@ import type { PlannedProcedure, ProcedureRequest } from '../domain/plan/operatio
 import type { RunType } from '../domain/common/operation-names.ts';
 import type { NextCommand } from '../domain/plan/actions.ts';
 import type { Packaging, PackagingTrait } from '../domain/observation/packaging.ts';
+import type { RunAction } from '../text/verbs.ts';
 
 type PlanPart<N extends RunType, Part> = (context: PlannerContext, request: ProcedureRequest<N>) => Part;
 
@@ -146,6 +147,8 @@ export interface ProcedureMessages<N extends RunType> {
   readonly refusalTitle: (cluster: string) => string;
   /** The subject of a headline such as `refresh hold needs approval`. */
   readonly noun: (operation: PlannedProcedure<N>, pkg: Packaging, plan: Plan) => string;
+  /** What the run does, for sentences such as `Ada started LXD on m1`. */
+  readonly action: (operation: PlannedProcedure<N>, pkg: Packaging, plan: Plan) => RunAction;
   /** Replaces the noun in the request for approval. */
   readonly subject?: (plan: Plan) => string;
   /** The headline while the run is in progress, such as `holding refreshes`. */

@@ -32,7 +32,7 @@ export const ACCESS_ADVICE: AdviceTable<keyof AccessParams> = {
       const describe = (group: readonly string[], state: string): readonly string[] =>
         group.length === 0 ? [] : [`${listTruncated(group)} ${inflect(group.length, 'is', 'are')} ${state}`];
       return {
-        title: isEverybody
+        name: isEverybody
           ? `No member is reachable over SSH (${names})`
           : [...describe(down, 'down'), ...describe(others, 'unreachable over SSH')].join(', and '),
         cause: joinSentences(
@@ -66,7 +66,7 @@ export const ACCESS_ADVICE: AdviceTable<keyof AccessParams> = {
   },
   'auth-failed': {
     describe: ({ members }, pkg) => ({
-      title: `SSH authentication failed on ${listTruncated(members)}`,
+      name: `SSH authentication failed on ${listTruncated(members)}`,
       cause:
         `Lockstep reached ${listTruncated(members)} but could not log in with the configured user and key, so the state of ${pkg.product} there is unknown. ` +
         `Either the key is not in the user's authorized_keys, the configuration has the wrong user or key, ` +
@@ -80,28 +80,28 @@ export const ACCESS_ADVICE: AdviceTable<keyof AccessParams> = {
       switch (reason) {
         case 'changed':
           return {
-            title: `The SSH host key of ${names} has changed`,
+            name: `The SSH host key of ${names} has changed`,
             cause:
               `${names} presented a host key that does not match known_hosts. Either the host was reinstalled, the address now belongs to another machine, or this is a man-in-the-middle attack. ` +
               `Lockstep did not log in or send anything. Verify the fingerprint on the host's own console before you trust it.`,
           };
         case 'revoked':
           return {
-            title: `The SSH host key of ${names} is revoked`,
+            name: `The SSH host key of ${names} is revoked`,
             cause:
               `The key that ${names} presented is marked @revoked in known_hosts, which means that it must never be trusted again. ` +
               `Lockstep did not log in or send anything.`,
           };
         case 'unknown':
           return {
-            title: `The SSH host key of ${names} is not in known_hosts`,
+            name: `The SSH host key of ${names} is not in known_hosts`,
             cause:
               `The configured known_hosts file has no entry for ${names}, and Lockstep never trusts a key on first use. ` +
               `It did not log in, so the state of ${pkg.product} there is unknown.`,
           };
         case 'known-hosts-unreadable':
           return {
-            title: `Cannot read known_hosts, so the host key of ${names} was rejected`,
+            name: `Cannot read known_hosts, so the host key of ${names} was rejected`,
             cause:
               `Lockstep cannot verify host keys without the known_hosts file, and it never logs in to an unverified host. ` +
               `The problem is on the Lockstep host, not on the members.`,
@@ -114,7 +114,7 @@ export const ACCESS_ADVICE: AdviceTable<keyof AccessParams> = {
   },
   'sudo-refused': {
     describe: ({ members }, pkg) => ({
-      title: `Passwordless sudo failed on ${listTruncated(members)}`,
+      name: `Passwordless sudo failed on ${listTruncated(members)}`,
       cause:
         `The SSH login to ${listTruncated(members)} succeeded but passwordless sudo failed, and only root can read ${pkg.product}'s files and database. ` +
         `The state of ${pkg.product} there is unknown. Either the configured user has no sudoers rule, or sudo is not installed.`,
@@ -124,7 +124,7 @@ export const ACCESS_ADVICE: AdviceTable<keyof AccessParams> = {
   },
   'not-root': {
     describe: ({ members }, pkg) => ({
-      title: `The probe did not run as root on ${listTruncated(members)}`,
+      name: `The probe did not run as root on ${listTruncated(members)}`,
       cause:
         `Only root can read ${pkg.product}'s database files and log, and membership in its group is not enough. ` +
         `Lockstep therefore cannot diagnose an outage on ${listTruncated(members)}, and any other finding about ${inflect(members.length, 'it', 'them')} may be incomplete.`,
@@ -140,7 +140,7 @@ export const ACCESS_ADVICE: AdviceTable<keyof AccessParams> = {
   },
   'program-missing': {
     describe: ({ members }, pkg) => ({
-      title: `lockstep-member is not installed on ${listTruncated(members)}`,
+      name: `lockstep-member is not installed on ${listTruncated(members)}`,
       cause:
         `The SSH login to ${listTruncated(members)} succeeded, but ${PROGRAM_PATH} does not exist there, so the state of ${pkg.product} is unknown. ` +
         `The read-only and restricted access modes need this program on every member.`,
@@ -154,7 +154,7 @@ export const ACCESS_ADVICE: AdviceTable<keyof AccessParams> = {
   },
   'program-refused': {
     describe: ({ members }, pkg) => ({
-      title: `lockstep-member rejected the probe on ${listTruncated(members)}`,
+      name: `lockstep-member rejected the probe on ${listTruncated(members)}`,
       cause:
         `Lockstep's key can only run lockstep-member on ${listTruncated(members)}, and the program rejected the request, so the state of ${pkg.product} there is unknown. ` +
         `This happens if clusters.yaml has ssh.access: shell, which is the default, for a member that was set up with lockstep member-setup.`,
@@ -163,7 +163,7 @@ export const ACCESS_ADVICE: AdviceTable<keyof AccessParams> = {
   },
   'program-outdated': {
     describe: ({ members, says: { harmful, unusable = members } }, pkg) => {
-      const title = `lockstep-member is outdated on ${listTruncated(members)}`;
+      const name = `lockstep-member is outdated on ${listTruncated(members)}`;
       const login = 'The update uses your own SSH login, so put USER@ before the host if that differs.';
       const effect =
         unusable.length === 0
@@ -171,14 +171,14 @@ export const ACCESS_ADVICE: AdviceTable<keyof AccessParams> = {
           : `Every run with a step on ${listTruncated(unusable)} is refused until the program is updated, even a recovery.`;
       if (harmful === undefined) {
         return {
-          title,
+          name,
           cause:
             `The program on ${listTruncated(members)} was installed by a different version of Lockstep. ` +
             `Status checks and monitoring work, but may lack newer checks. ${effect} ${login}`,
         };
       }
       return {
-        title: `${title}, and can overload ${pkg.product}`,
+        name: `${name}, and can overload ${pkg.product}`,
         cause:
           `${formatProbeHarm(harmful, pkg)} Each status check and monitoring pass can cause this while a member is offline or slow. ` +
           `${effect} ${login}`,
@@ -197,12 +197,12 @@ function formatAnsweringHosts(
   const evidence = `Lockstep cannot log in to ${names} and the cluster gets no heartbeat, but the other members can still connect to ${pkg.product} there, so the host is up and its instances may be running.`;
   if (!isStopping) {
     return {
-      title: `${names} ${inflect(members.length, 'is', 'are')} up, but unreachable over SSH and without a heartbeat`,
+      name: `${names} ${inflect(members.length, 'is', 'are')} up, but unreachable over SSH and without a heartbeat`,
       cause: `${evidence} The host may be overloaded, or hung on its storage.`,
     };
   }
   return {
-    title: `${names} ${inflect(members.length, 'is', 'are')} stuck in a shutdown: SSH is gone, but ${pkg.product} still answers`,
+    name: `${names} ${inflect(members.length, 'is', 'are')} stuck in a shutdown: SSH is gone, but ${pkg.product} still answers`,
     cause: `${evidence} ${pkg.product} rejects heartbeats with status 503, which means that it is shutting down. It usually hangs there because storage or OVN stopped before it did.`,
   };
 }

@@ -30,7 +30,7 @@ export const CERTIFICATES_ADVICE: AdviceTable<keyof CertificatesParams> = {
   },
   'certificate-expiring': {
     describe: ({ members, says }, pkg) => ({
-      title: `${nameCertificate(members, says)} expires in ${formatDuration(says.remainingMs)} (${toIsoDate(says.notAfter)})`,
+      name: `${nameCertificate(members, says)} expires in ${formatDuration(says.remainingMs)} (${toIsoDate(says.notAfter)})`,
       cause: joinSentences(
         `After that date, ${describeImpact(members, says)}. ${pkg.product} gives no warning of its own.`,
         says.certificate === 'cluster'
@@ -43,7 +43,7 @@ export const CERTIFICATES_ADVICE: AdviceTable<keyof CertificatesParams> = {
   },
   'certificate-expired': {
     describe: ({ members, says }) => ({
-      title: `${nameCertificate(members, says)} expired ${formatDuration(-says.remainingMs)} ago (${toIsoDate(says.notAfter)})`,
+      name: `${nameCertificate(members, says)} expired ${formatDuration(-says.remainingMs)} ago (${toIsoDate(says.notAfter)})`,
       cause:
         `Until it is replaced, ${describeImpact(members, says)}. ` +
         `Existing connections may still work, but a member that restarts does not come back. Instances keep running.`,
@@ -56,7 +56,7 @@ function formatMismatch({ members, says }: FindingData<'certificate-mismatch'>, 
   const names = listTruncated(members);
   if (says.of === 'not-loaded') {
     return {
-      title: `${pkg.product} on ${names} has not loaded the cluster certificate that is on disk`,
+      name: `${pkg.product} on ${names} has not loaded the cluster certificate that is on disk`,
       cause:
         `cluster.crt was replaced on ${names} after ${pkg.product} started, and ${pkg.product} reads it only at startup. ` +
         `Members that use different certificates reject each other's connections.`,
@@ -65,12 +65,12 @@ function formatMismatch({ members, says }: FindingData<'certificate-mismatch'>, 
   const impact = `Members with different certificates reject each other's connections. The Lockstep configuration is correct.`;
   if (says.source === null) {
     return {
-      title: `${names} do not have the same cluster certificate`,
+      name: `${names} do not have the same cluster certificate`,
       cause: `A certificate renewal reached only some of the members, and Lockstep cannot tell which certificate is the current one. ${impact}`,
     };
   }
   return {
-    title: `${names} ${inflect(members.length, 'has', 'have')} a different cluster certificate from ${listTruncated(says.others)}`,
+    name: `${names} ${inflect(members.length, 'has', 'have')} a different cluster certificate from ${listTruncated(says.others)}`,
     cause: `This happens when a member is offline while the certificate is renewed. ${impact}`,
   };
 }

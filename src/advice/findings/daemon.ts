@@ -38,7 +38,7 @@ export const DAEMON_ADVICE: AdviceTable<keyof DaemonParams> = {
       switch (says.of) {
         case 'stopped':
           return {
-            title: `${pkg.product} is stopped on ${names}`,
+            name: `${pkg.product} is stopped on ${names}`,
             cause: joinSentences(
               `The ${pkg.product} service is inactive on ${names} and will not start on its own.`,
               says.silentMs === null ? null : `It has been offline for ${formatDuration(says.silentMs)}.`,
@@ -53,12 +53,12 @@ export const DAEMON_ADVICE: AdviceTable<keyof DaemonParams> = {
         case 'starting':
           if (says.needsVoter === true) {
             return {
-              title: `${pkg.product} on ${names} needs another database voter to finish starting`,
+              name: `${pkg.product} on ${names} needs another database voter to finish starting`,
               cause: `Too few voters are known to be running for a quorum. The daemon comes online by itself once a majority of them runs.`,
             };
           }
           return {
-            title: `${pkg.product} is still starting on ${names}`,
+            name: `${pkg.product} is still starting on ${names}`,
             cause: joinSentences(
               `The daemon on ${names} ${says.forMs === null ? 'is running' : `has been running for ${formatDuration(says.forMs)}`} but is not online yet.`,
               says.isLeaderless
@@ -68,7 +68,7 @@ export const DAEMON_ADVICE: AdviceTable<keyof DaemonParams> = {
           };
         case 'hanging':
           return {
-            title: `${pkg.product} startup on ${names} has been stuck for ${formatDuration(says.forMs)}${says.said === null ? '' : `, last log line: ${quoteOutput(says.said)}`}`,
+            name: `${pkg.product} startup on ${names} has been stuck for ${formatDuration(says.forMs)}${says.said === null ? '' : `, last log line: ${quoteOutput(says.said)}`}`,
             cause:
               `Startup normally takes a few minutes at most and ${pkg.product} is not waiting for another member, so it is hung. All ${pkg.product} commands on ${names} hang too, but instances keep running. ` +
               `${formatHangCause(says.at, pkg)} ` +
@@ -90,21 +90,21 @@ export const DAEMON_ADVICE: AdviceTable<keyof DaemonParams> = {
           return formatFailedUnit(members, says, pkg);
         case 'switched-off':
           return {
-            title: `${pkg.product} is disabled on ${names}`,
+            name: `${pkg.product} is disabled on ${names}`,
             cause:
               `The ${pkg.hasSnapd ? 'snap or its ' : ''}service is disabled or masked on ${names}, so ${pkg.product} will not come back after a restart or a reboot. ` +
               `This was done deliberately, so find out why before you undo it.`,
           };
         case 'not-after-reboot':
           return {
-            title: `${pkg.product} on ${names} is running but will not start after a reboot`,
+            name: `${pkg.product} on ${names} is running but will not start after a reboot`,
             cause:
               `A unit that starts ${pkg.product} at boot is disabled on ${names}, for example by "${pkg.hasSnapd ? 'snap stop --disable' : 'systemctl disable'}". ` +
               `There is no impact until the next reboot, after which ${pkg.product} and the instances on ${inflect(count, 'that member', 'those members')} will stay down.`,
           };
         case 'broken':
           return {
-            title: `snapd reports the LXD snap on ${names} as broken`,
+            name: `snapd reports the LXD snap on ${names} as broken`,
             cause:
               `snapd cannot read the installed revision on ${names}, usually because the snap file is not mounted. ` +
               `Until this is fixed, LXD cannot be restarted or refreshed on ${inflect(count, 'that member', 'those members')}.`,
@@ -119,7 +119,7 @@ export const DAEMON_ADVICE: AdviceTable<keyof DaemonParams> = {
     describe: ({ members, says: { change, said } }, pkg) => {
       const names = listTruncated(members);
       return {
-        title: `The LXD snap is installed on ${names}, but its systemd units are missing`,
+        name: `The LXD snap is installed on ${names}, but its systemd units are missing`,
         cause: joinSentences(
           `systemd has no unit to run ${pkg.product} with on ${names}, so ${pkg.product} cannot be started there.`,
           said === null ? null : `snapd failed on this in change ${change}: ${quoteOutput(said)}.`,
@@ -207,7 +207,7 @@ function formatFailedUnit(members: readonly string[], { why, line }: FailedUnitP
   const failed = pkg.crashLoops
     ? `systemd gave up restarting ${pkg.product} on ${names}`
     : `${pkg.product} has failed on ${names} and is not being restarted`;
-  return { title: `${failed}${line === null ? '' : `: ${quoteOutput(line.said)}`}`, cause };
+  return { name: `${failed}${line === null ? '' : `: ${quoteOutput(line.said)}`}`, cause };
 }
 
 function draftUnitRepair(

@@ -19,7 +19,7 @@ export const DEAD_MEMBERS_ADVICE: AdviceTable<keyof DeadMembersParams> = {
       const names = listTruncated(members);
       const them = inflect(members.length, 'it', 'them');
       return {
-        title: `${names} ${inflect(members.length, 'was', 'were')} declared dead and must not return`,
+        name: `${names} ${inflect(members.length, 'was', 'were')} declared dead and must not return`,
         cause: joinSentences(
           `${run === null ? 'A quorum recovery' : `Run ${run}`} gave up ${names}, but the cluster still lists ${them}.`,
           getHostStates(pkg)[host](names),
@@ -39,7 +39,7 @@ export const DEAD_MEMBERS_ADVICE: AdviceTable<keyof DeadMembersParams> = {
       const them = inflect(members.length, 'it', 'them');
       const isWiped = host === 'uninstalled' || host === 'reinstalled';
       return {
-        title: `${names} ${inflect(members.length, 'is', 'are')} not in the cluster but still in clusters.yaml`,
+        name: `${names} ${inflect(members.length, 'is', 'are')} not in the cluster but still in clusters.yaml`,
         cause: joinSentences(
           run === null
             ? `The cluster does not list ${names}, as after a removal.`
@@ -60,7 +60,7 @@ export const DEAD_MEMBERS_ADVICE: AdviceTable<keyof DeadMembersParams> = {
       const { members: confirmed = [], unconfirmed = [] } = overwritten ?? {};
       const survivors = listTruncated(confirmed);
       return {
-        title: `${isOnlyInstances ? 'Instances are' : `${pkg.product} is`} running on ${names}, which ${inflect(members.length, 'was', 'were')} declared dead${confirmed.length === 0 ? '' : `, and ${survivors} now ${inflect(confirmed.length, 'serves', 'serve')} the old database`}`,
+        name: `${isOnlyInstances ? 'Instances are' : `${pkg.product} is`} running on ${names}, which ${inflect(members.length, 'was', 'were')} declared dead${confirmed.length === 0 ? '' : `, and ${survivors} now ${inflect(confirmed.length, 'serves', 'serve')} the old database`}`,
         cause: joinSentences(
           `${runs.length === 0 ? 'A quorum recovery' : `${inflect(runs.length, 'Run', 'Runs')} ${listAll(runs)}`} gave up ${names}, and the cluster has continued without ${inflect(members.length, 'it', 'them')}.`,
           instances === 0
@@ -93,7 +93,7 @@ export const DEAD_MEMBERS_ADVICE: AdviceTable<keyof DeadMembersParams> = {
     describe: ({ members, says: { run, isReachable } }, pkg) => {
       const names = listTruncated(members);
       return {
-        title: `A quorum recovery is unfinished on ${names}, and members that it left out are back`,
+        name: `A quorum recovery is unfinished on ${names}, and members that it left out are back`,
         cause: joinSentences(
           isReachable
             ? `Run ${run} has rewritten the raft log on ${names}, but ${pkg.product} has not used it yet, so undoing that loses nothing.`

@@ -24,7 +24,7 @@ export const DISKS_ADVICE: AdviceTable<keyof DisksParams> = {
       );
       const required = `Free space must be ${factor} times the database size and at least 64 MiB, because Lockstep backs up the database directory before any change and ${pkg.product} writes 8 MiB segments.`;
       return {
-        title: isFull
+        name: isFull
           ? `The disk of the ${pkg.product} database is full on ${amounts}`
           : `Low disk space for the ${pkg.product} database on ${amounts}`,
         cause: isFull
@@ -36,7 +36,7 @@ export const DISKS_ADVICE: AdviceTable<keyof DisksParams> = {
   },
   'disk-read-only': {
     describe: ({ members }, pkg) => ({
-      title: `The file system of the ${pkg.product} database is read-only on ${listTruncated(members)}`,
+      name: `The file system of the ${pkg.product} database is read-only on ${listTruncated(members)}`,
       cause:
         `The kernel makes a file system read-only after an I/O error or when it finds corruption, so the disk may be failing. ` +
         `${pkg.product} cannot write its database there, and cannot start once it has stopped. Instances whose volumes are on that file system cannot write either.`,
@@ -70,7 +70,7 @@ function formatFull(where: string, says: LowSpace): FindingText {
       ? `The disk under storage ${formatPools(all)} is`
       : `Storage ${formatPools(pools)} ${inflect(pools.length, 'is', 'are')}`;
   return {
-    title: `${subject} full ${where}${instanceCount === 0 ? '' : `, so ${formatPoolUsers(says)} cannot write`}`,
+    name: `${subject} full ${where}${instanceCount === 0 ? '' : `, so ${formatPoolUsers(says)} cannot write`}`,
     cause: joinSentences(
       `There ${lacksInodes ? 'are' : 'is'} ${formatFree(says)}. Writes fail, which can damage the data of a running instance, and a stopped one may not start.`,
       formatLoopFiles(says),
@@ -96,7 +96,7 @@ function formatLoopFiles({ loopPools = [] }: LowSpace): string | null {
 function formatSum(where: string, says: LowSpace, { product }: Packaging): FindingText {
   const percent = Math.floor(100 - (100 * says.freeBytes) / says.totalBytes);
   return {
-    title: `Storage ${formatPools(says.pools)} may be running out of space ${where}`,
+    name: `Storage ${formatPools(says.pools)} may be running out of space ${where}`,
     cause:
       `${product} reports ${percent === 100 ? 'at least ' : ''}${percent}% in use, but this version adds the used share of the thin pool's metadata to that of its data. ` +
       `The pool can still have a quarter or more free. A current lockstep-member reads the two separately.`,
@@ -108,7 +108,7 @@ function formatLow(where: string, says: LowSpace, pkg: Packaging): FindingText {
   const all = [...pools, ...loopPools];
   const subject = all.length === 0 ? `the ${pkg.product} database` : `storage ${formatPools(all)}`;
   return {
-    title: `Space is running out ${where} ${loopPools.length > 0 ? 'on the disk under' : 'for'} ${subject} (${formatFree(says)})`,
+    name: `Space is running out ${where} ${loopPools.length > 0 ? 'on the disk under' : 'for'} ${subject} (${formatFree(says)})`,
     cause: joinSentences(
       `Less than a tenth is free${instanceCount === 0 ? '' : `, and ${formatPoolUsers(says)} cannot write once it is full`}.`,
       formatLoopFiles(says),
@@ -126,7 +126,7 @@ function formatLowMetadata(
 ): FindingText {
   const percent = Math.floor(100 - (100 * metadata.freeBytes) / metadata.totalBytes);
   return {
-    title: `The metadata of storage ${formatPools(says.pools)} is ${percent}% full ${where}`,
+    name: `The metadata of storage ${formatPools(says.pools)} is ${percent}% full ${where}`,
     cause:
       `The thin pool turns read-only when its metadata is full${says.instanceCount === 0 ? '' : `, and ${formatPoolUsers(says)} cannot write from then on`}. ` +
       `Its data has ${formatFree(says)}.`,

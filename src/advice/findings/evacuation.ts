@@ -14,7 +14,7 @@ export const EVACUATION_ADVICE: AdviceTable<keyof EvacuationParams> = {
       const names = listTruncated(members);
       const count = members.length;
       return {
-        title:
+        name:
           stuck.length > 0
             ? `${listTruncated(stuck)} ${inflect(stuck.length, 'is', 'are')} evacuated and ${silentMs === null ? 'not online' : `${inflect(stuck.length, 'has', 'have')} been offline for ${formatDuration(silentMs)}`}`
             : `${names} ${inflect(count, 'is', 'are')} evacuated${stopped === undefined ? '' : `, and ${listTruncated(stopped)} ${inflect(stopped.length, 'stays', 'stay')} stopped until the restore`}`,
@@ -42,7 +42,7 @@ export const EVACUATION_ADVICE: AdviceTable<keyof EvacuationParams> = {
     describe: ({ members, says: { of, status } }, pkg) => {
       const names = listTruncated(members);
       return {
-        title:
+        name:
           of === 'unknown'
             ? `${names} is in a state that Lockstep does not know`
             : `The ${of} of ${names} did not finish`,
@@ -73,7 +73,7 @@ export const EVACUATION_ADVICE: AdviceTable<keyof EvacuationParams> = {
   },
   'operation-stuck': {
     describe: ({ members, says: { id, ageMs } }, pkg) => ({
-      title: `${id === null ? 'A move' : 'An operation'} on ${listTruncated(members)} has been running for at least ${formatDuration(ageMs)}`,
+      name: `${id === null ? 'A move' : 'An operation'} on ${listTruncated(members)} has been running for at least ${formatDuration(ageMs)}`,
       cause:
         `${id === null ? 'Every probe since then has shown a move there' : `Operation ${id} moves, creates, deletes, starts or stops an instance`}. ` +
         `It is probably stuck, unless it copies a very large volume. ${pkg.product} has no timeout for it, and it blocks evacuations and reboots of that member.`,
@@ -85,7 +85,7 @@ export const EVACUATION_ADVICE: AdviceTable<keyof EvacuationParams> = {
   },
   'healing-on': {
     describe: ({ members, says: { thresholdS } }, pkg) => ({
-      title: `Automatic healing is enabled (${thresholdS} s) while ${listTruncated(members)} may be offline`,
+      name: `Automatic healing is enabled (${thresholdS} s) while ${listTruncated(members)} may be offline`,
       cause:
         `Because cluster.healing_threshold is set, ${pkg.product} evacuates a member after ${thresholdS} s without a heartbeat and starts its instances elsewhere. ` +
         `Containers keep running when their member's daemon is down or cut off, so an instance could run twice on the same volume and corrupt its data. ` +
@@ -95,7 +95,7 @@ export const EVACUATION_ADVICE: AdviceTable<keyof EvacuationParams> = {
   },
   'healing-stopped-networks': {
     describe: ({ members, says: { release, healed } }, pkg) => ({
-      title: `Automatic healing may have stopped the networks on ${listTruncated(members)}`,
+      name: `Automatic healing may have stopped the networks on ${listTruncated(members)}`,
       cause:
         `When ${pkg.product} ${release} heals a member, here ${listTruncated(healed)}, the leader stops its own networks and still lists them as created. ` +
         `The instances on the leader then lose their connection. This is fixed in 5.21.5 and 6.6.`,

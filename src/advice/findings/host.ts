@@ -11,7 +11,7 @@ export const HOST_ADVICE: AdviceTable<keyof HostParams> = {
     describe: ({ members, says }, pkg) => {
       if (says.of === 'logged') {
         return {
-          title: `Clock skew reported by ${pkg.product} on ${listTruncated(members)}`,
+          name: `Clock skew reported by ${pkg.product} on ${listTruncated(members)}`,
           cause:
             `${pkg.product} logged that its clock differs from the leader's by more than 5 s, and Lockstep could not measure the clock itself. ` +
             `Heartbeat ages are unreliable until the clocks agree.`,
@@ -20,7 +20,7 @@ export const HOST_ADVICE: AdviceTable<keyof HostParams> = {
       const offsets = says.offsets.map(({ member, offsetMs }) => `${member} ${formatClockOffset(offsetMs)}`);
       const reference = says.of === 'members' ? 'between members' : 'from the Lockstep host';
       return {
-        title: `Clock skew of more than 5 s ${reference}: ${listTruncated(offsets)}`,
+        name: `Clock skew of more than 5 s ${reference}: ${listTruncated(offsets)}`,
         cause:
           `The clock on ${listTruncated(members)} differs from the clock on the Lockstep host. ` +
           (says.isCutOff
@@ -37,7 +37,7 @@ export const HOST_ADVICE: AdviceTable<keyof HostParams> = {
     describe: ({ members, says: { of, address } }, pkg) => {
       const names = listTruncated(members);
       return {
-        title:
+        name:
           of === 'missing'
             ? `${names} no longer has its cluster address ${formatReported(address)}`
             : `The cluster address of ${names}, ${formatReported(address)}, does not resolve there`,
@@ -53,7 +53,7 @@ export const HOST_ADVICE: AdviceTable<keyof HostParams> = {
   },
   'lxcfs-dead': {
     describe: ({ members }, pkg) => ({
-      title: `LXCFS is down on ${listTruncated(members)} while instances are running`,
+      name: `LXCFS is down on ${listTruncated(members)} while instances are running`,
       cause:
         `LXCFS, which gives containers their own view of memory and load, was terminated while instances were running. This happens when ${pkg.product} is stopped during a failed start. ` +
         `Containers on ${listTruncated(members)} get "Transport endpoint is not connected" when they read /proc/meminfo. ` +
@@ -64,7 +64,7 @@ export const HOST_ADVICE: AdviceTable<keyof HostParams> = {
   },
   'reboot-due': {
     describe: ({ members, says: { kernels = [], isFlagged = false } }, pkg) => ({
-      title: `A reboot is due on ${listTruncated(members)}`,
+      name: `A reboot is due on ${listTruncated(members)}`,
       cause: joinSentences(
         kernels.length === 0 ? null : `Kernel ${listTruncated(kernels)} was installed after the last boot.`,
         isFlagged ? 'A package update has created /var/run/reboot-required.' : null,

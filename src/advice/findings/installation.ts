@@ -11,7 +11,7 @@ import { buildRemoval, CHECK_HOST } from '../shared/membership-steps.ts';
 export const INSTALLATION_ADVICE: AdviceTable<keyof InstallationParams> = {
   'lxd-missing': {
     describe: ({ members }, pkg) => ({
-      title: `${pkg.product} is not installed on ${listTruncated(members)}`,
+      name: `${pkg.product} is not installed on ${listTruncated(members)}`,
       cause:
         `${listTruncated(members)} ${inflect(members.length, 'is', 'are')} reachable, but neither LXD nor Incus is installed there. ` +
         `Either it was removed, or the configuration points to the wrong host.`,
@@ -23,7 +23,7 @@ export const INSTALLATION_ADVICE: AdviceTable<keyof InstallationParams> = {
   },
   'not-a-snap': {
     describe: ({ members }, pkg) => ({
-      title: `${pkg.product} on ${listTruncated(members)} is not installed from a package that Lockstep knows`,
+      name: `${pkg.product} on ${listTruncated(members)} is not installed from a package that Lockstep knows`,
       cause:
         `Lockstep knows only the file paths and services of the LXD snap and of Debian's and Zabbly's packages, and this ${pkg.product} was installed another way. ` +
         `Lockstep reports what it can read there but makes no changes.`,
@@ -33,7 +33,7 @@ export const INSTALLATION_ADVICE: AdviceTable<keyof InstallationParams> = {
   },
   'packaging-differs': {
     describe: ({ members, says: { found } }, pkg) => ({
-      title:
+      name:
         new Set(found.map(({ has }) => has.join())).size > 1
           ? `${listTruncated(members)} are installed in different ways`
           : `${listTruncated(members)} ${inflect(members.length, 'is', 'are')} not installed like the rest of the cluster`,
@@ -54,7 +54,7 @@ export const INSTALLATION_ADVICE: AdviceTable<keyof InstallationParams> = {
   },
   'shutdown-unit-inactive': {
     describe: ({ members }, pkg) => ({
-      title: `The next shutdown of ${listTruncated(members)} will not stop the instances cleanly`,
+      name: `The next shutdown of ${listTruncated(members)} will not stop the instances cleanly`,
       cause: `${pkg.shutdownUnit} shuts the instances down with the host, but it is not active, as after a stop of ${pkg.socket}. Starting it affects no running instance.`,
     }),
     steps: ({ members, names }, { pkg }) =>

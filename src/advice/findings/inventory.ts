@@ -21,7 +21,7 @@ export const INVENTORY_ADVICE: AdviceTable<keyof InventoryParams> = {
   },
   'own-row-missing': {
     describe: ({ members }) => ({
-      title: `${listTruncated(members)} cannot find ${inflect(members.length, 'its own row', 'their own rows')} in the nodes table`,
+      name: `${listTruncated(members)} cannot find ${inflect(members.length, 'its own row', 'their own rows')} in the nodes table`,
       cause:
         `At startup, a member writes its version to the row that has its cluster address, and no such row exists for ${listTruncated(members)}. ` +
         `Either the address changed, or the row was removed while the member was offline. ` +
@@ -37,7 +37,7 @@ export const INVENTORY_ADVICE: AdviceTable<keyof InventoryParams> = {
   },
   'raft-node-left-over': {
     describe: ({ says: { addresses, hasVote } }) => ({
-      title: `The database still lists ${inflect(addresses.length, 'a raft node that is no longer a cluster member', `${addresses.length} raft nodes that are no longer cluster members`)}`,
+      name: `The database still lists ${inflect(addresses.length, 'a raft node that is no longer a cluster member', `${addresses.length} raft nodes that are no longer cluster members`)}`,
       cause: joinSentences(
         `A member was removed from the cluster, but its entry in the database's raft configuration remains.`,
         hasVote
@@ -59,7 +59,7 @@ export const INVENTORY_ADVICE: AdviceTable<keyof InventoryParams> = {
       const names = listTruncated(members);
       const count = members.length;
       return {
-        title: `${names} ${inflect(count, 'was', 'were')} renamed, but ${pkg.product} there still uses the old ${inflect(count, 'name', 'names')}`,
+        name: `${names} ${inflect(count, 'was', 'were')} renamed, but ${pkg.product} there still uses the old ${inflect(count, 'name', 'names')}`,
         cause:
           `The nodes table and the Lockstep configuration both correctly have the new ${inflect(count, 'name', 'names')}. ` +
           `The running ${inflect(count, 'daemon keeps the old name', 'daemons keep the old names')} until restarted, so members look each other up by names that no longer exist. ` +
@@ -76,14 +76,14 @@ function formatInventoryMismatch({ members, says }: FindingData<'inventory-misma
   const offline = unconfigured.flatMap(({ name, isOffline }) => (isOffline ? formatReported(name) : []));
   if (offline.length > 0) {
     return {
-      title: `${listTruncated(offline)} ${inflect(offline.length, 'is', 'are')} offline, and not in the configuration`,
+      name: `${listTruncated(offline)} ${inflect(offline.length, 'is', 'are')} offline, and not in the configuration`,
       cause: joinSentences(`Instances on ${listTruncated(offline)} may be down.`, formatMismatches(says), noChanges),
     };
   }
   if (members.length === 0 && unconfigured.length > 0) {
     const count = unconfigured.length;
     return {
-      title: `${listTruncated(unconfigured.map(({ name }) => formatReported(name)))} ${inflect(count, 'is', 'are')} in the cluster but not in the configuration`,
+      name: `${listTruncated(unconfigured.map(({ name }) => formatReported(name)))} ${inflect(count, 'is', 'are')} in the cluster but not in the configuration`,
       cause: joinSentences(formatMismatches(says), noChanges),
     };
   }
@@ -94,12 +94,12 @@ function formatInventoryMismatch({ members, says }: FindingData<'inventory-misma
   );
   if (renames.length === says.misfits.length) {
     return {
-      title: `${listTruncated(renames)} in the cluster`,
+      name: `${listTruncated(renames)} in the cluster`,
       cause: joinSentences('The address is the same, so only the name in the configuration has to change.', noChanges),
     };
   }
   return {
-    title: `The configured members do not match the cluster's member list${members.length > 0 ? `: check ${listTruncated(members)}` : ''}`,
+    name: `The configured members do not match the cluster's member list${members.length > 0 ? `: check ${listTruncated(members)}` : ''}`,
     cause: joinSentences(
       `Lockstep cannot tell for certain which host is which cluster member.`,
       formatMismatches(says),

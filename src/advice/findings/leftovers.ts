@@ -9,7 +9,7 @@ import { draftUnlock } from '../shared/locks.ts';
 export const LEFTOVERS_ADVICE: AdviceTable<keyof LeftoversParams> = {
   'patch-left-over': {
     describe: ({ members }, pkg) => ({
-      title: `Leftover database patch file on ${listTruncated(members)} will run when ${pkg.product} next starts`,
+      name: `Leftover database patch file on ${listTruncated(members)} will run when ${pkg.product} next starts`,
       cause:
         `${pkg.product} runs the SQL in a patch file once at its next start, whenever that is, and then deletes the file. ` +
         `A patch that was correct when it was written can break the cluster later, and one whose SQL fails prevents ${pkg.product} from starting. ` +
@@ -24,7 +24,7 @@ export const LEFTOVERS_ADVICE: AdviceTable<keyof LeftoversParams> = {
   },
   'recovery-tarball': {
     describe: ({ members, says: { edited } }, pkg) => ({
-      title: `${pkg.product}'s own cluster recovery is pending on ${listTruncated(members)} and applies at the next start`,
+      name: `${pkg.product}'s own cluster recovery is pending on ${listTruncated(members)} and applies at the next start`,
       cause: joinSentences(
         `A recovery was started with "${pkg.daemon} cluster edit"${edited.length > 0 ? ` on ${listTruncated(edited)}` : ''}.`,
         `That command creates a tarball that replaces the database on the other members, and a patch.global.sql on the first member that writes the new addresses to the nodes table.`,
@@ -55,7 +55,7 @@ export const LEFTOVERS_ADVICE: AdviceTable<keyof LeftoversParams> = {
   },
   'lxd-debug': {
     describe: ({ members }) => ({
-      title: `A custom lxd.debug binary overrides the snap's LXD on ${listTruncated(members)}`,
+      name: `A custom lxd.debug binary overrides the snap's LXD on ${listTruncated(members)}`,
       cause:
         `An executable named "lxd.debug" next to LXD's data directory is started instead of the snap's binary. ` +
         `The snap version on ${listTruncated(members)} therefore does not show what is running, and a refresh has no effect. ` +
@@ -70,7 +70,7 @@ export const LEFTOVERS_ADVICE: AdviceTable<keyof LeftoversParams> = {
   },
   'extension-bump-env': {
     describe: ({ members }, pkg) => ({
-      title: `A test setting overrides the API extension count on ${listTruncated(members)}`,
+      name: `A test setting overrides the API extension count on ${listTruncated(members)}`,
       cause:
         `LXD_ARTIFICIALLY_BUMP_API_EXTENSIONS is set for the daemon on ${listTruncated(members)}. ` +
         `This variable is meant for ${pkg.product}'s own tests: it changes the count that ${pkg.product} records and compares, but not what the binary supports. ` +
@@ -85,7 +85,7 @@ export const LEFTOVERS_ADVICE: AdviceTable<keyof LeftoversParams> = {
   },
   'held-elsewhere': {
     describe: ({ members, says: { markers } }) => ({
-      title: `Another Lockstep has locked ${listTruncated(members)}: ${formatLockHolders(markers)}`,
+      name: `Another Lockstep has locked ${listTruncated(members)}: ${formatLockHolders(markers)}`,
       cause:
         `Two recoveries at the same time would undo each other, so this Lockstep does not plan or start a run while the other holds an unexpired lock on any member. ` +
         `The other run may change the state shown here at any time.`,
@@ -94,7 +94,7 @@ export const LEFTOVERS_ADVICE: AdviceTable<keyof LeftoversParams> = {
   },
   'marker-unreadable': {
     describe: ({ members }) => ({
-      title: `Invalid lock file on ${listTruncated(members)}`,
+      name: `Invalid lock file on ${listTruncated(members)}`,
       cause:
         `Lockstep cannot parse the file at its lock path and never overwrites it, because it may belong to a newer Lockstep version or may have been created by hand. ` +
         `No run can be planned or started while the file exists.`,

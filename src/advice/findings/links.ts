@@ -14,7 +14,7 @@ export const LINKS_ADVICE: AdviceTable<keyof LinksParams> = {
     describe: ({ members, says }, pkg) => {
       const { reason } = DIAL_ERRORS[says.trouble];
       return {
-        title: `${formatLinks(members, says)}: ${says.said === null ? reason : quoteOutput(says.said)}`,
+        name: `${formatLinks(members, says)}: ${says.said === null ? reason : quoteOutput(says.said)}`,
         cause: `${formatEffect(listTruncated(members), says, pkg)} Instances keep running.`,
       };
     },

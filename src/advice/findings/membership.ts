@@ -23,13 +23,13 @@ export const MEMBERSHIP_ADVICE: AdviceTable<keyof MembershipParams> = {
       const names = listTruncated(members);
       if (says.of === 'standalone') {
         return {
-          title: `${pkg.product} on ${names} is not clustered`,
+          name: `${pkg.product} on ${names} is not clustered`,
           cause: 'Lockstep needs a cluster, and one member is enough. It cannot check or change a standalone server.',
         };
       }
       if (says.of === 'alone') {
         return {
-          title: `${pkg.product} on ${names} is not part of a cluster`,
+          name: `${pkg.product} on ${names} is not part of a cluster`,
           cause:
             `${names} ${inflect(members.length, 'runs', 'run')} ${pkg.product} in standalone mode. ` +
             `Lockstep needs a cluster, and one member is enough. ` +
@@ -38,7 +38,7 @@ export const MEMBERSHIP_ADVICE: AdviceTable<keyof MembershipParams> = {
       }
       if (says.of === 'not-joined') {
         return {
-          title: `${names} ${inflect(members.length, 'has', 'have')} not joined the cluster`,
+          name: `${names} ${inflect(members.length, 'has', 'have')} not joined the cluster`,
           cause:
             `${pkg.product} on ${names} is not clustered, and the cluster does not list it. ` +
             (says.differs === undefined
@@ -49,7 +49,7 @@ export const MEMBERSHIP_ADVICE: AdviceTable<keyof MembershipParams> = {
         };
       }
       return {
-        title: `${pkg.product} on ${names} is a fresh install, but the cluster still lists the old member`,
+        name: `${pkg.product} on ${names} is a fresh install, but the cluster still lists the old member`,
         cause:
           `${pkg.product} was reinstalled on ${names} or lost its database, so it is no longer part of the cluster. ` +
           `The cluster still counts on the old member, and other members wait for it when they start. ${says.isIdentified === true ? 'The Lockstep configuration is correct.' : 'A wrong host in the configuration would look the same.'} ` +
@@ -105,7 +105,7 @@ export const MEMBERSHIP_ADVICE: AdviceTable<keyof MembershipParams> = {
       const names = listTruncated(members);
       const them = inflect(members.length, 'it', 'them');
       return {
-        title: `${names} ${inflect(members.length, 'was', 'were')} removed from the cluster but still ${inflect(members.length, 'has', 'have')} the old cluster state`,
+        name: `${names} ${inflect(members.length, 'was', 'were')} removed from the cluster but still ${inflect(members.length, 'has', 'have')} the old cluster state`,
         cause:
           `The cluster no longer lists ${names} and rejects ${them}, so ${pkg.product} there cannot come back as a member by itself. ` +
           `The cluster has also forgotten the instances there, but their data is still on disk. Removed members that reach each other can form a second cluster.`,
@@ -127,7 +127,7 @@ export const MEMBERSHIP_ADVICE: AdviceTable<keyof MembershipParams> = {
         ({ members, instances }) => `${listTruncated(members)}: ${plural(instances, 'instance')}`,
       );
       return {
-        title: `Split cluster: ${groups.length} groups each have a leader (${sizes.join('; ')})`,
+        name: `Split cluster: ${groups.length} groups each have a leader (${sizes.join('; ')})`,
         cause: joinSentences(
           `Each group accepts changes that the other never sees, and both can run the same instance, which corrupts it on shared storage.`,
           ...groups.map(
@@ -187,14 +187,14 @@ function formatPending({ members, says: { failed } }: FindingData<'member-pendin
     `${pkg.product} does not list a pending member, and rejects another join with the same name or address.`;
   if (failed === undefined) {
     return {
-      title: `${members.length > 0 ? listTruncated(members) : 'A member that is not in the configuration'} ${inflect(Math.max(members.length, 1), 'is', 'are')} still joining the cluster`,
+      name: `${members.length > 0 ? listTruncated(members) : 'A member that is not in the configuration'} ${inflect(Math.max(members.length, 1), 'is', 'are')} still joining the cluster`,
       cause: `A row in the nodes table is marked as pending, which means that a join is in progress or was interrupted. ${effects}`,
     };
   }
   const { rows } = failed;
   const names = listTruncated(rows.map(({ name }) => formatReported(name)));
   return {
-    title: `The join of ${names} has failed: ${inflect(rows.length, 'its row has', 'their rows have')} been pending for ${formatDuration(Math.min(...rows.map(({ ageMs }) => ageMs)))}`,
+    name: `The join of ${names} has failed: ${inflect(rows.length, 'its row has', 'their rows have')} been pending for ${formatDuration(Math.min(...rows.map(({ ageMs }) => ageMs)))}`,
     cause: `The nodes table still has a row for ${names}, from a join that never finished. ${effects} ${LEFTOVER_CERTIFICATE}`,
   };
 }

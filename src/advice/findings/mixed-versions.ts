@@ -51,7 +51,7 @@ export const MIXED_VERSIONS_ADVICE: AdviceTable<keyof MixedVersionsParams> = {
           ? `If a member with the newer version (${listTruncated(higher)}) restarts while the nodes table has a lower count, it will wait for the others.`
           : `The cluster database records ${recorded} API extensions, more than any member has, so ${listTruncated(higher)} cannot start either.`;
       return {
-        title: `Version skew: ${formatVersionGroups(groups)}`,
+        name: `Version skew: ${formatVersionGroups(groups)}`,
         cause: joinSentences(
           `The members have different ${pkg.product} versions, and ${pkg.product} starts only when all members have the same API extension count.`,
           count === 0
@@ -69,7 +69,7 @@ export const MIXED_VERSIONS_ADVICE: AdviceTable<keyof MixedVersionsParams> = {
   },
   'same-count-different-version': {
     describe: ({ members, says: { groups, extensions, differ, namesDiffer } }, pkg) => ({
-      title: differ
+      name: differ
         ? `Members run different releases with the same API extension count (${extensions}): ${formatVersionGroups(groups)}`
         : `Versions are consistent, but ${listTruncated(members)} ${inflect(members.length, 'runs', 'run')} a different build of the same release`,
       cause: joinSentences(
@@ -95,7 +95,7 @@ export const MIXED_VERSIONS_ADVICE: AdviceTable<keyof MixedVersionsParams> = {
           const others = behind.length === 0 ? 'the other members' : listTruncated(behind);
           const refreshingCount = refreshing.length;
           return {
-            title:
+            name:
               `Incomplete upgrade: ${names} ${inflect(count, 'has', 'have')} ${ahead} and ${inflect(count, 'is', 'are')} waiting for ${others}` +
               (refreshingCount === 0
                 ? ''
@@ -119,7 +119,7 @@ export const MIXED_VERSIONS_ADVICE: AdviceTable<keyof MixedVersionsParams> = {
               ? ''
               : ` and migrate the database from schema ${schemas.from ?? '?'} to ${schemas.to ?? '?'}`;
           return {
-            title: `Track mismatch: ${names} ${inflect(count, 'was', 'were')} moved to ${formatBuild(ahead)}, while ${listTruncated(others)} ${inflect(others.length, 'has', 'have')} ${formatBuild(home)}`,
+            name: `Track mismatch: ${names} ${inflect(count, 'was', 'were')} moved to ${formatBuild(ahead)}, while ${listTruncated(others)} ${inflect(others.length, 'has', 'have')} ${formatBuild(home)}`,
             cause:
               `${names} ${inflect(count, 'is', 'are')} on a different track and waiting until all members have the same ${pkg.product} version. ${inflect(count, 'Its', 'Their')} API hangs until then, but instances keep running. ` +
               `Do not move the other members to that version: that would change their track${migrationNote}, which cannot be undone. ` +
@@ -131,7 +131,7 @@ export const MIXED_VERSIONS_ADVICE: AdviceTable<keyof MixedVersionsParams> = {
           const otherNames = listTruncated(others);
           const otherCount = others.length;
           return {
-            title:
+            name:
               `${names} ${inflect(count, 'is', 'are')} waiting for ${otherNames}, which ${inflect(otherCount, 'has', 'have')} the same ${pkg.product} version but ` +
               (areStopped
                 ? `${inflect(otherCount, 'is', 'are')} stopped`
@@ -167,25 +167,25 @@ export const MIXED_VERSIONS_ADVICE: AdviceTable<keyof MixedVersionsParams> = {
       const [ahead, behind] = [listTruncated(newer), listTruncated(members)];
       if (newer.length === 0 && unconfigured.length === 0) {
         return {
-          title: `${pkg.product} on ${behind} was not restarted after its upgrade`,
+          name: `${pkg.product} on ${behind} was not restarted after its upgrade`,
           cause: 'All members have the new packages, but the upgrade is complete only when every daemon runs them.',
         };
       }
       if (newer.length === 0) {
         return {
-          title: `The ${pkg.product} package is only half configured on ${listTruncated(unconfigured)}`,
+          name: `The ${pkg.product} package is only half configured on ${listTruncated(unconfigured)}`,
           cause:
             'apt is still running there, has failed or was interrupted. Until it has finished, no other package can be installed.',
         };
       }
       if (isMigrated === true) {
         return {
-          title: `${pkg.product} on ${behind} is older than ${version ?? 'the version'} on ${ahead}`,
+          name: `${pkg.product} on ${behind} is older than ${version ?? 'the version'} on ${ahead}`,
           cause: `The database already has the newer schema, so ${behind} must be upgraded again. An apt pin can cause such a downgrade.`,
         };
       }
       return {
-        title: `The upgrade of ${pkg.product}${version === null ? '' : ` to ${version}`} has reached ${ahead}, but not ${behind}`,
+        name: `The upgrade of ${pkg.product}${version === null ? '' : ` to ${version}`} has reached ${ahead}, but not ${behind}`,
         cause: joinSentences(
           describeWaiting(says, pkg),
           unconfigured.length === 0

@@ -23,12 +23,12 @@ export const PROBE_ADVICE: AdviceTable<keyof ProbeParams> = {
       if (stopped !== undefined) {
         const { notRunning, members } = stopped;
         return {
-          title: `All members are online, but ${formatInstanceNames(notRunning)} ${inflect(notRunning.count, 'is', 'are')} not running on ${listTruncated(members)}`,
+          name: `All members are online, but ${formatInstanceNames(notRunning)} ${inflect(notRunning.count, 'is', 'are')} not running on ${listTruncated(members)}`,
           cause: `${pkg.product} would start ${listTruncated(notRunning.names.map(formatReported))} automatically. Lockstep could not read the recorded state, so this may be intended.`,
         };
       }
       return {
-        title:
+        name:
           count === 1
             ? `Healthy: the only member runs ${formatBuild(runs)}`
             : `Healthy: all ${count} members run ${formatBuild(runs)}`,
@@ -49,37 +49,37 @@ export const PROBE_ADVICE: AdviceTable<keyof ProbeParams> = {
       switch (says.of) {
         case 'nobody':
           return {
-            title: 'No members are configured for this cluster',
+            name: 'No members are configured for this cluster',
             cause:
               'The configuration lists no members for this cluster. Lockstep has no host to probe, so the state of the cluster is unknown.',
           };
         case 'garbled':
           return {
-            title: `Invalid probe output from ${names}`,
+            name: `Invalid probe output from ${names}`,
             cause:
               `The SSH login to ${names} succeeded, but the output could not be parsed. Possible causes are a login banner, a forced command or a dropped connection. ` +
               `The state of ${pkg.product} there is unknown.`,
           };
         case 'busy':
           return {
-            title: `${names} ${inflect(count, 'was', 'were')} not probed: Lockstep is running a step there`,
+            name: `${names} ${inflect(count, 'was', 'were')} not probed: Lockstep is running a step there`,
             cause: `Lockstep runs one command at a time on each member, and the probe timed out waiting for the current command on ${names}. This says nothing about the state of ${pkg.product} there.`,
           };
         case 'slow':
           return {
-            title: `${names} ${inflect(count, 'is', 'are')} overloaded or slow`,
+            name: `${names} ${inflect(count, 'is', 'are')} overloaded or slow`,
             cause: `The SSH login succeeded, but the state of ${pkg.product} could not be read in time. ${formatSlowHosts(says.hosts)}`,
           };
         case 'parts':
           return {
-            title: `Incomplete probe of ${names}: cannot read ${says.parts.map((part) => getPartLabels(pkg)[part]).join(', ')}`,
+            name: `Incomplete probe of ${names}: cannot read ${says.parts.map((part) => getPartLabels(pkg)[part]).join(', ')}`,
             cause:
               `${names} responded, but parts of the probe output are missing, so the other findings may be incomplete. ` +
               `Possible causes are a slow or overloaded host, or a missing command.`,
           };
         case 'table':
           return {
-            title: says.hasCopy
+            name: says.hasCopy
               ? `${names} ${inflect(count, 'is', 'are')} online, but the live nodes table could not be read`
               : `The nodes table could not be read from ${names}`,
             cause:
@@ -88,7 +88,7 @@ export const PROBE_ADVICE: AdviceTable<keyof ProbeParams> = {
           };
         case 'tables-differ':
           return {
-            title: `${names} returned different nodes tables`,
+            name: `${names} returned different nodes tables`,
             cause:
               `Lockstep read the nodes table through several members within seconds and got different results. ` +
               `Either the table changed between the reads, which is normal while members start, or the members do not share the same database. ` +
@@ -96,7 +96,7 @@ export const PROBE_ADVICE: AdviceTable<keyof ProbeParams> = {
           };
         case 'behind':
           return {
-            title: `${names} ${inflect(count, 'fails', 'fail')} with "version is behind", but the other members' versions are unknown`,
+            name: `${names} ${inflect(count, 'fails', 'fail')} with "version is behind", but the other members' versions are unknown`,
             cause:
               `${pkg.product} on ${names} finds a newer version recorded in the cluster database and exits on every start. ` +
               `Lockstep could not read a member or the nodes table, so it cannot tell whether that record is stale or another member really has that version. ` +
@@ -104,7 +104,7 @@ export const PROBE_ADVICE: AdviceTable<keyof ProbeParams> = {
           };
         case 'daemon':
           return {
-            title: `The state of ${pkg.product} on ${names} is unknown`,
+            name: `The state of ${pkg.product} on ${names} is unknown`,
             cause:
               `${names} responded, but the probe does not show whether ${pkg.product} is online, waiting or failing there. ` +
               `${pkg.product} may be between two states, in which case another check in a minute usually gives a clear result.`,
@@ -125,7 +125,7 @@ export const PROBE_ADVICE: AdviceTable<keyof ProbeParams> = {
   },
   'check-incomplete': {
     describe: ({ members, says: { check } }, pkg) => ({
-      title: `Could not verify ${getCheckSubjects(pkg)[check]} on ${listTruncated(members)}`,
+      name: `Could not verify ${getCheckSubjects(pkg)[check]} on ${listTruncated(members)}`,
       cause:
         `The probe of ${listTruncated(members)} did not return the facts that the ${check} check needs, so the cluster is not reported as healthy. ` +
         `No fault was found in this check. The evidence lists any parts of the probe that failed.`,
@@ -137,19 +137,19 @@ export const PROBE_ADVICE: AdviceTable<keyof ProbeParams> = {
       switch (says.of) {
         case 'ceph':
           return {
-            title: 'Ceph can no longer be checked',
+            name: 'Ceph can no longer be checked',
             cause: `"ceph health" has worked before, but now gives no result on the members that were asked. It needs Ceph's client and an administrator's key.`,
           };
         case 'load':
           return {
-            title: `${says.service === 'ceph' ? 'Ceph' : 'OVN'} did not answer in time, but the hosts that asked are overloaded`,
+            name: `${says.service === 'ceph' ? 'Ceph' : 'OVN'} did not answer in time, but the hosts that asked are overloaded`,
             cause: `The load may be the cause of the timeout, or its result. If there is no answer for ${formatDuration(LOAD_EXCUSE_MS)}, Lockstep reports an outage.`,
           };
         case 'pool':
           return formatSilentPool(listTruncated(members), says, pkg);
         case 'problem':
           return {
-            title: `Could not verify that this has ended: ${says.title}`,
+            name: `Could not verify that this has ended: ${says.title}`,
             cause:
               'This probe could not read the source that showed the problem. The problem stays open until a probe does.',
           };
@@ -172,7 +172,7 @@ export const PROBE_ADVICE: AdviceTable<keyof ProbeParams> = {
   },
   'unknown-version': {
     describe: ({ members }, pkg) => ({
-      title: `The API extension count of ${pkg.product} on ${listTruncated(members)} is unknown`,
+      name: `The API extension count of ${pkg.product} on ${listTruncated(members)} is unknown`,
       cause:
         `Lockstep could not get the count from the installed binary, the running daemon, other members with the same revision or its table of releases. ` +
         `The count decides whether a member can start, and it cannot be inferred from the version label. ` +
@@ -231,7 +231,7 @@ function getCheckSubjects(pkg: Packaging): Readonly<Record<CheckId, string>> {
 function formatSilentPool(member: string, says: SilentPool, { product }: Packaging): FindingText {
   const { pool, said, instanceCount } = says;
   return {
-    title: `Storage pool ${formatReported(pool)} gives no answer on ${member}`,
+    name: `Storage pool ${formatReported(pool)} gives no answer on ${member}`,
     cause: joinSentences(
       said === null
         ? 'The pool could not be measured in time, which happens when its disk hangs or the host is very busy.'

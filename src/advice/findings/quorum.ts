@@ -37,7 +37,7 @@ export const QUORUM_ADVICE: AdviceTable<keyof QuorumParams> = {
       const count = members.length;
       const ageLabels = ages.map(({ member, ageMs }) => `${member} ${formatDuration(ageMs)}`);
       return {
-        title:
+        name:
           leader !== undefined
             ? `The leader ${leader} sends no heartbeats, so ${pkg.product} treats every member as offline`
             : `${listTruncated(members)} ${inflect(count, 'is online but its heartbeat is', 'are online but their heartbeats are')} stale: ${listTruncated(ageLabels)}`,
@@ -74,7 +74,7 @@ function formatDisconnectedVoters(
   const intro = `The cluster database requires a majority of its voters to be in contact with each other. Enough voters are running for that. `;
   if (lost !== undefined) {
     return {
-      title: `No database leader: ${names} have lost contact with ${listTruncated(lost)}, and ${isOverdue === true ? 'have not recovered' : 'should recover within a minute'}`,
+      name: `No database leader: ${names} have lost contact with ${listTruncated(lost)}, and ${isOverdue === true ? 'have not recovered' : 'should recover within a minute'}`,
       cause:
         `${names} are a majority of the voters and can reach each other, so they can elect a leader without ${listTruncated(lost)}. ` +
         `Each daemon first waits up to 30 s on its connection to the old leader. Instances keep running.`,
@@ -82,7 +82,7 @@ function formatDisconnectedVoters(
   }
   if (running.length === 1) {
     return {
-      title: `No database leader: ${names} is the only voter, but has not taken the lead${logLine === null ? '' : `: ${quoteOutput(logLine)}`}`,
+      name: `No database leader: ${names} is the only voter, but has not taken the lead${logLine === null ? '' : `: ${quoteOutput(logLine)}`}`,
       cause:
         `${names} needs no other member for a quorum, so the fault is on that host. ` +
         `${pkg.product} connects to its own database through its cluster address, which must exist and accept connections.`,
@@ -90,13 +90,13 @@ function formatDisconnectedVoters(
   }
   if (dialError === null) {
     return {
-      title: `No database leader: ${names} ${inflect(running.length, 'is', 'are')} running but cannot find one`,
+      name: `No database leader: ${names} ${inflect(running.length, 'is', 'are')} running but cannot find one`,
       cause: `${intro}Their logs do not show why they cannot connect. Right after a start, finding a leader can take up to a minute.`,
     };
   }
   const { symptom } = DIAL_ERRORS[dialError];
   return {
-    title: `No quorum: ${names} are running but ${symptom}${logLine === null ? '' : `: “${logLine}”`}`,
+    name: `No quorum: ${names} are running but ${symptom}${logLine === null ? '' : `: “${logLine}”`}`,
     cause: `${intro}The evidence shows the connection errors that each member logs. Until they are fixed, nothing can be read or changed, but instances keep running.`,
   };
 }
@@ -106,7 +106,7 @@ function formatMissingVoters(members: readonly string[], says: MissingVoters): F
   const unseen = says.unseen.filter((member) => !dead.includes(member));
   const isOrAre = (names: readonly string[]): string => `${listTruncated(names)} ${inflect(names.length, 'is', 'are')}`;
   return {
-    title: formatMissingVotersTitle(members, says),
+    name: formatMissingVotersTitle(members, says),
     cause: joinSentences(
       voters === 1
         ? `The cluster database has a single voter, as in every cluster of two, and works only while that member is running.`

@@ -35,7 +35,7 @@ export const SCHEMA_ADVICE: AdviceTable<keyof SchemaParams> = {
       const names = listTruncated(members);
       const count = members.length;
       return {
-        title: `${schema === null ? 'The database schema' : `Database schema ${schema}`} is too new for ${pkg.product} on ${names}`,
+        name: `${schema === null ? 'The database schema' : `Database schema ${schema}`} is too new for ${pkg.product} on ${names}`,
         cause:
           `A newer ${pkg.product} has migrated the cluster database to this schema, and the migration cannot be undone. ` +
           `${pkg.product} refuses to start on a schema that it does not support, so ${names} will fail on ${inflect(count, 'its', 'their')} next restart, if ${inflect(count, 'it is', 'they are')} not failing already. ` +
@@ -47,7 +47,7 @@ export const SCHEMA_ADVICE: AdviceTable<keyof SchemaParams> = {
   },
   'local-schema-newer': {
     describe: ({ members }, pkg) => ({
-      title: `The local database on ${listTruncated(members)} is too new for the installed ${pkg.product}`,
+      name: `The local database on ${listTruncated(members)} is too new for the installed ${pkg.product}`,
       cause:
         `A newer ${pkg.product} has migrated the local database on ${listTruncated(members)}, which each member keeps in addition to the cluster database. ` +
         `The installed ${pkg.product} refuses to open it on every start. ` +
@@ -57,7 +57,7 @@ export const SCHEMA_ADVICE: AdviceTable<keyof SchemaParams> = {
   },
   'schema-inconsistent': {
     describe: ({ members }, pkg) => ({
-      title: `Mixed ${pkg.hasSnapd ? 'snap tracks' : 'release series'}: schema and API extension count conflict on ${listTruncated(members)}`,
+      name: `Mixed ${pkg.hasSnapd ? 'snap tracks' : 'release series'}: schema and API extension count conflict on ${listTruncated(members)}`,
       cause:
         `One member has the newer database schema while another has more API extensions, which happens when members are on different tracks, such as 5.0 and 5.4. ` +
         `No ${pkg.product} release can tell which member is ahead in this state, so it refuses to start. ` +
@@ -69,7 +69,7 @@ export const SCHEMA_ADVICE: AdviceTable<keyof SchemaParams> = {
     describe: ({ says: { names, schema, databaseSchema } }, pkg) => {
       const owners = listTruncated(names.map(formatReported));
       return {
-        title: `Version skew: ${owners} ${inflect(names.length, 'is', 'are')} recorded with the newer schema ${schema}, so no other member may restart`,
+        name: `Version skew: ${owners} ${inflect(names.length, 'is', 'are')} recorded with the newer schema ${schema}, so no other member may restart`,
         cause: joinSentences(
           `A newer ${pkg.product} has run on ${owners} and written its version to the nodes table.`,
           databaseSchema === null

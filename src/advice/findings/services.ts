@@ -17,11 +17,11 @@ export const SERVICES_ADVICE: AdviceTable<keyof ServicesParams> = {
     describe: ({ says: { via, problems, checks } }) =>
       problems.length === 0
         ? {
-            title: `Ceph does not answer ${via}`,
+            name: `Ceph does not answer ${via}`,
             cause: `"ceph health" timed out on ${via}, as it does if the monitors have no quorum or cannot be reached. Instances on Ceph may then hang.`,
           }
         : {
-            title: `Ceph is not healthy: ${quoteOutput(truncate(problems.join('; '), MAX_QUOTE_LENGTH))}`,
+            name: `Ceph is not healthy: ${quoteOutput(truncate(problems.join('; '), MAX_QUOTE_LENGTH))}`,
             cause: joinSentences(
               `Ceph reports ${listTruncated(checks.map(({ code }) => formatReported(code)))} to ${via}.`,
               checks.some(({ risksData }) => risksData)
@@ -35,7 +35,7 @@ export const SERVICES_ADVICE: AdviceTable<keyof ServicesParams> = {
     describe: ({ says: { databases, servers, missing, hasQuorum, isSilent } }) => {
       if (isSilent === true) {
         return {
-          title: `No server of OVN's ${listTruncated(databases)} ${inflect(databases.length, 'database', 'databases')} answers`,
+          name: `No server of OVN's ${listTruncated(databases)} ${inflect(databases.length, 'database', 'databases')} answers`,
           cause:
             'The servers on the reachable members are stopped or hung. Existing traffic continues, but instances on OVN networks cannot start or move. If you have retired these servers, move their ovnnb_db.db and ovnsb_db.db away.',
         };
@@ -43,11 +43,11 @@ export const SERVICES_ADVICE: AdviceTable<keyof ServicesParams> = {
       const subject = `OVN's ${listTruncated(databases)} ${inflect(databases.length, 'database has', 'databases have')}`;
       return hasQuorum
         ? {
-            title: `${subject} lost ${missing} of ${servers} servers`,
+            name: `${subject} lost ${missing} of ${servers} servers`,
             cause: 'The remaining servers have a quorum, so OVN works, but it tolerates fewer failures.',
           }
         : {
-            title: `${subject} no quorum`,
+            name: `${subject} no quorum`,
             cause:
               'No server on the members knows a leader. Existing traffic continues, but instances on OVN networks cannot start or move.',
           };
@@ -61,7 +61,7 @@ export const SERVICES_ADVICE: AdviceTable<keyof ServicesParams> = {
   },
   'microcloud-skew': {
     describe: ({ members, says: { snap, versions } }) => ({
-      title: `${listTruncated(members)} ${inflect(members.length, 'has', 'have')} a different version of the ${snap} snap`,
+      name: `${listTruncated(members)} ${inflect(members.length, 'has', 'have')} a different version of the ${snap} snap`,
       cause: `Installed: ${versions.map((one) => `${formatReported(one.version)} on ${listTruncated(one.members)}`).join('; ')}. Like LXD, it can stop answering until all members have the same version.`,
     }),
     steps: ({ members, says: { snap } }) =>

@@ -20,7 +20,7 @@ export const SNAP_CHANGES_ADVICE: AdviceTable<keyof SnapChangesParams> = {
                 ? ''
                 : ` since ${says.since}`;
           return {
-            title: `A snap refresh has kept LXD stopped on ${names}${since}`,
+            name: `A snap refresh has kept LXD stopped on ${names}${since}`,
             cause:
               `snapd has stopped LXD on ${names} to copy its data and has not started the new revision yet. The API is down there, but instances keep running. ` +
               `This normally takes a minute, or longer with a large data directory. If the snap change is stuck, LXD stays down until you abort it. ` +
@@ -29,14 +29,14 @@ export const SNAP_CHANGES_ADVICE: AdviceTable<keyof SnapChangesParams> = {
         }
         case 'stuck':
           return {
-            title: `Snap change ${says.change} of LXD on ${names} is stuck after ${formatDuration(says.forMs)}`,
+            name: `Snap change ${says.change} of LXD on ${names} is stuck after ${formatDuration(says.forMs)}`,
             cause:
               `A refresh normally takes minutes, so this one is hung. Possible causes are a stalled download, an unresponsive snap store or an unkillable process. ` +
               `Until it ends, snapd accepts no other change to LXD on ${names} and Lockstep makes no changes.`,
           };
         case 'moving':
           return {
-            title: `snapd is ${says.isUndoing ? 'reverting LXD to the previous revision' : 'changing the LXD snap'} on ${names}`,
+            name: `snapd is ${says.isUndoing ? 'reverting LXD to the previous revision' : 'changing the LXD snap'} on ${names}`,
             cause:
               `A snap change is in progress on ${names}, so the daemon may restart and these results may soon be out of date. ` +
               `Lockstep makes no changes until it has finished.`,
@@ -58,7 +58,7 @@ export const SNAP_CHANGES_ADVICE: AdviceTable<keyof SnapChangesParams> = {
   },
   'refresh-blocked-by-lxd': {
     describe: ({ members }) => ({
-      title: `A snap change on ${listTruncated(members)} cannot finish because LXD is not starting`,
+      name: `A snap change on ${listTruncated(members)} cannot finish because LXD is not starting`,
       cause:
         `snapd cannot finish its change until LXD is ready, and LXD on ${listTruncated(members)} is not becoming ready. ` +
         `The blocked change is only a symptom, and will finish on its own once the members' versions are consistent. ` +
@@ -68,7 +68,7 @@ export const SNAP_CHANGES_ADVICE: AdviceTable<keyof SnapChangesParams> = {
   },
   'refresh-failed': {
     describe: ({ members, says: { change, agoMs } }) => ({
-      title: `The last LXD refresh on ${listTruncated(members)} failed and was reverted (snap change ${change})`,
+      name: `The last LXD refresh on ${listTruncated(members)} failed and was reverted (snap change ${change})`,
       cause:
         `The refresh ended with an error${agoMs === null ? '' : ` ${formatDuration(agoMs)} ago`}, and snapd restored the previous state. ` +
         `It may fail the same way again, so find the cause before you retry.`,

@@ -22,7 +22,7 @@ export const SNAP_UPDATES_ADVICE: AdviceTable<keyof SnapUpdatesParams> = {
       if (says.of === 'for-now') {
         const end = `${new Date(says.until).toISOString().slice(0, 16).replace('T', ' ')}Z`;
         return {
-          title: `The hold on LXD refreshes on ${names} expires at ${end}`,
+          name: `The hold on LXD refreshes on ${names} expires at ${end}`,
           cause:
             `Once the hold expires, snapd may refresh LXD on ${names} at any time, ` +
             `causing version skew until all members have the same version. An indefinite hold lets you choose when to upgrade.`,
@@ -30,7 +30,7 @@ export const SNAP_UPDATES_ADVICE: AdviceTable<keyof SnapUpdatesParams> = {
       }
       if (says.of === 'downgraded') {
         return {
-          title: formatDowngradeRisk(members, says.at),
+          name: formatDowngradeRisk(members, says.at),
           cause:
             `LXD was downgraded, but its automatic refreshes are not held on ${names}. ` +
             `If the channel still has a newer revision, snapd will install it there, and the API can be down until all members have it.`,
@@ -38,7 +38,7 @@ export const SNAP_UPDATES_ADVICE: AdviceTable<keyof SnapUpdatesParams> = {
       }
       const count = members.length;
       return {
-        title: `LXD refreshes are not held on ${names}: snapd may update LXD at any time`,
+        name: `LXD refreshes are not held on ${names}: snapd may update LXD at any time`,
         cause: joinSentences(
           `Automatic refreshes of the LXD snap are not held on ${names}.`,
           `${inflect(count, 'That member can be refreshed at any time', 'Each member can be refreshed at a different time')}, causing version skew until all members have the same version.`,
@@ -62,7 +62,7 @@ export const SNAP_UPDATES_ADVICE: AdviceTable<keyof SnapUpdatesParams> = {
   },
   'channel-differs': {
     describe: ({ members, says: { channel, home } }) => ({
-      title: `Channel mismatch: ${listTruncated(members)} ${inflect(members.length, 'tracks', 'track')} ${channel}, the others track ${home}`,
+      name: `Channel mismatch: ${listTruncated(members)} ${inflect(members.length, 'tracks', 'track')} ${channel}, the others track ${home}`,
       cause:
         `The next refresh will move ${listTruncated(members)} to another track with a different database schema, which cannot be rolled back. ` +
         `${inflect(members.length, 'It', 'They')} will then wait for members that cannot follow. ` +
@@ -72,7 +72,7 @@ export const SNAP_UPDATES_ADVICE: AdviceTable<keyof SnapUpdatesParams> = {
   },
   'channel-mismatch': {
     describe: ({ members, says: { channel, release } }) => ({
-      title: `${listTruncated(members)} ${inflect(members.length, 'runs', 'run')} LXD ${release} but ${inflect(members.length, 'tracks', 'track')} ${channel}`,
+      name: `${listTruncated(members)} ${inflect(members.length, 'runs', 'run')} LXD ${release} but ${inflect(members.length, 'tracks', 'track')} ${channel}`,
       cause:
         `The installed LXD is not from the tracked channel, so the next snap refresh will replace it with a release from another series. ` +
         `An older series cannot open the database, and a newer one cannot be rolled back.`,
@@ -86,15 +86,13 @@ export const SNAP_UPDATES_ADVICE: AdviceTable<keyof SnapUpdatesParams> = {
         'While store.access is set to offline, snapd does not refresh any snap on the host, and LXD cannot refresh itself.';
       if (opensAt === null) {
         return {
-          title: blockedTitle,
+          name: blockedTitle,
           cause: `${effect} No Lockstep timer will unblock it: access was blocked either deliberately or by an interrupted upgrade run with Lockstep 0.1.1.`,
         };
       }
       const time = `${new Date(opensAt).toISOString().slice(11, 16)} UTC`;
       return {
-        title: isOverdue
-          ? `${blockedTitle} and should have been unblocked at ${time}`
-          : `${blockedTitle} until ${time}`,
+        name: isOverdue ? `${blockedTitle} and should have been unblocked at ${time}` : `${blockedTitle} until ${time}`,
         cause: `${effect} An upgrade blocked access, and lockstep-store.timer ${isOverdue ? 'has failed to unblock it' : 'will unblock it, even after a reboot'}.`,
       };
     },
@@ -142,7 +140,7 @@ function formatUpdateNotice(params: UpdateParams): FindingText {
         : 'schema unchanged';
   const countNote = counted === null ? '' : `, ${counted.extensions} API extensions`;
   return {
-    title: `${updateName} is available in ${formatUpdateChannel(params)}: ${schemaNote}`,
+    name: `${updateName} is available in ${formatUpdateChannel(params)}: ${schemaNote}`,
     cause: joinSentences(
       `The update is revision ${revision}${countNote}; ${formatInstalledBuilds(params)}.`,
       ...formatHolds(params),
@@ -193,7 +191,7 @@ function formatUpdateWarning(params: UpdateParams): FindingText {
   const build = `${release === null ? 'an unrecognized build' : `LXD ${release}`} (revision ${revision}, ${count})`;
   const [first = '', ...rest] = formatUpdateChannel(params);
   return {
-    title: `${first.toUpperCase()}${rest.join('')} offers ${build}; ${formatInstalledBuilds(params)}`,
+    name: `${first.toUpperCase()}${rest.join('')} offers ${build}; ${formatInstalledBuilds(params)}`,
     cause: joinSentences(
       formatUpdateEffect(params),
       ...formatHolds(params),

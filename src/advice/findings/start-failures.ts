@@ -25,14 +25,14 @@ export const START_FAILURES_ADVICE: AdviceTable<keyof StartFailuresParams> = {
       const headline = `${pkg.product} is crash-looping on ${names}`;
       if (line === null) {
         return {
-          title: `${headline}, cause unknown`,
+          name: `${headline}, cause unknown`,
           cause:
             `${pkg.product} keeps restarting on ${names}, and Lockstep found no log line that explains why. ` +
             `Lockstep does not offer a recovery without a confirmed cause.`,
         };
       }
       return {
-        title: `${headline}: ${quoteOutput(line.said)}`,
+        name: `${headline}: ${quoteOutput(line.said)}`,
         cause: joinSentences(
           `${pkg.product} fails to start on ${names}: ${explainStartupError(line, pkg, members.length)}.`,
           formatCircumstances(members[0] ?? '', line),
@@ -62,10 +62,10 @@ function formatDamagedDatabase(
   pkg: Packaging,
 ): FindingText {
   const names = listTruncated(members);
-  const title = `${pkg.product} cannot open its database files on ${names}${said === null ? '' : `: ${quoteOutput(said)}`}`;
+  const name = `${pkg.product} cannot open its database files on ${names}${said === null ? '' : `: ${quoteOutput(said)}`}`;
   if (majority.length === 0) {
     return {
-      title,
+      name,
       cause:
         `The database engine on ${names} cannot start from the files on disk, so ${pkg.product} fails before it compares versions. ` +
         `Possible causes are corrupt files, a failing disk or a port that is already in use. ` +
@@ -74,7 +74,7 @@ function formatDamagedDatabase(
     };
   }
   return {
-    title,
+    name,
     cause:
       `The database files on ${names} are damaged, but ${listTruncated(majority)} ${inflect(majority.length, 'is', 'are')} online with a quorum and a complete copy, so nothing is lost. ` +
       (isFirstNode
@@ -110,7 +110,7 @@ function formatFailingRelease({
   const target = previous?.release ?? 'the previous release';
   const isMigrated = previous?.canOpenDatabase === false;
   return {
-    title: `LXD ${release === null ? '' : `${release} `}fails to start on ${everywhere} since the refresh: ${quoteOutput(said)}`,
+    name: `LXD ${release === null ? '' : `${release} `}fails to start on ${everywhere} since the refresh: ${quoteOutput(said)}`,
     cause: joinSentences(
       `The same error appeared on ${everywhere} after a refresh, so the cause is the new release rather than one host.`,
       isMigrated

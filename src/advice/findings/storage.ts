@@ -31,7 +31,7 @@ export const STORAGE_ADVICE: AdviceTable<keyof StorageParams> = {
   },
   'pool-degraded': {
     describe: ({ members, says: { zpool, pools, disks } }) => ({
-      title: `Storage ${formatPools(pools)} ${inflect(pools.length, 'has', 'have')} lost ${disks.length > 1 ? `${disks.length} disks` : 'a disk'} on ${listTruncated(members)}`,
+      name: `Storage ${formatPools(pools)} ${inflect(pools.length, 'has', 'have')} lost ${disks.length > 1 ? `${disks.length} disks` : 'a disk'} on ${listTruncated(members)}`,
       cause:
         `ZFS no longer uses ${disks.length === 0 ? 'a disk' : listTruncated(disks.map(formatReported))} in zpool ${formatReported(zpool)}. ` +
         `The zpool still works, but with less redundancy, so another failed disk can stop it and lose its data.`,
@@ -49,7 +49,7 @@ export const STORAGE_ADVICE: AdviceTable<keyof StorageParams> = {
   },
   'zfs-module-missing': {
     describe: ({ members, says: { kernel, pools } }) => ({
-      title: `Do not reboot ${listTruncated(members)}: its next kernel has no ZFS module`,
+      name: `Do not reboot ${listTruncated(members)}: its next kernel has no ZFS module`,
       cause:
         `Kernel ${kernel} is installed without the ZFS module, usually because its DKMS build has failed. ` +
         `Storage ${formatPools(pools)} ${inflect(pools.length, 'works', 'work')} now, but would not load after a reboot, and no instance on ${inflect(pools.length, 'it', 'them')} would start.`,
@@ -83,29 +83,29 @@ function formatFailedPool(member: string, says: FailedPool, { product }: Packagi
   switch (failure.of) {
     case 'zpool':
       return {
-        title: `${pool} ${failure.state === 'SUSPENDED' ? 'is suspended' : 'has failed'} on ${member}${effect('cannot write')}`,
+        name: `${pool} ${failure.state === 'SUSPENDED' ? 'is suspended' : 'has failed'} on ${member}${effect('cannot write')}`,
         cause:
           `ZFS has stopped zpool ${formatReported(failure.zpool)} after I/O errors${failure.isLoop ? ', which a full disk under its loop file causes too' : ''}. ` +
           `Every write hangs, and the zpool does not resume by itself once the cause is fixed.`,
       };
     case 'thin-metadata':
       return {
-        title: `The metadata of storage pool ${formatReported(says.pool)} is full on ${member}${effect('cannot write')}`,
+        name: `The metadata of storage pool ${formatReported(says.pool)} is full on ${member}${effect('cannot write')}`,
         cause: `The kernel has made the thin pool read-only, however much space its data has left. Deleting data does not help, because that needs a write too.`,
       };
     case 'thin-error':
       return {
-        title: `${pool} has failed on ${member}${effect('cannot write')}`,
+        name: `${pool} has failed on ${member}${effect('cannot write')}`,
         cause: `The kernel has stopped writing to the thin pool after an error in its metadata, so a disk of volume group ${formatReported(failure.thinPool.group)} may be failing.`,
       };
     case 'read-only':
       return {
-        title: `${pool} is read-only on ${member}${effect('cannot write')}`,
+        name: `${pool} is read-only on ${member}${effect('cannot write')}`,
         cause: `The kernel makes a file system read-only after an I/O error, as on a failing disk or a full disk under a loop file. It stays read-only after the cause is fixed.`,
       };
     case 'unmounted':
       return {
-        title: `${pool} is not mounted on ${member}${effect('cannot start')}`,
+        name: `${pool} is not mounted on ${member}${effect('cannot start')}`,
         cause: `Its Btrfs file system was unmounted, and ${product} mounts it again only when it starts.`,
       };
     case 'volumes': {
@@ -114,13 +114,13 @@ function formatFailedPool(member: string, says: FailedPool, { product }: Packagi
         type === 'custom' ? `volume ${formatProjectName(name)}` : formatProjectName(name),
       );
       return {
-        title: `The file ${inflect(count, 'system', 'systems')} of ${listTruncated(names)} in storage pool ${formatReported(says.pool)} ${inflect(count, 'is', 'are')} read-only on ${member}`,
+        name: `The file ${inflect(count, 'system', 'systems')} of ${listTruncated(names)} in storage pool ${formatReported(says.pool)} ${inflect(count, 'is', 'are')} read-only on ${member}`,
         cause: `A file system stops writing after an I/O error, as when its thin pool was full or a disk has failed. It stays read-only until it is mounted again.`,
       };
     }
     case 'error':
       return {
-        title: `${pool} is unavailable on ${member}${effect('cannot run')}`,
+        name: `${pool} is unavailable on ${member}${effect('cannot run')}`,
         cause: `${product} is online, but cannot use the pool: ${quoteOutput(failure.said)}.`,
       };
     default:

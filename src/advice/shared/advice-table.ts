@@ -5,8 +5,10 @@ import type { StepDraft, Subject } from './step-drafts.ts';
 import type { PlannerContext } from '../../procedures/shared/planner-context.ts';
 
 export interface FindingText {
-  /** One short line, used as a card's first line and as the notification text. */
-  readonly title: string;
+  /** A short name for headings and lists, such as `m2 is cut off from m1 and m3`. It never quotes a member's output. */
+  readonly name: string;
+  /** The figures or the error that the name leaves out. They continue it after a colon. */
+  readonly details?: string | undefined;
   /**
    * What happened and what each member will do on its next restart, in a few sentences. Cards show the first sentence
    * on its own.

@@ -22,7 +22,7 @@ export function formatUnavailable(
   const them = inflect(count, 'it', 'them');
   if (createdOn !== undefined) {
     return {
-      title: `${subject} could not be created on ${names}`,
+      name: `${subject} could not be created on ${names}`,
       cause: `The creation succeeded on ${listTruncated(createdOn)} and is still pending on ${names}. No instance can use ${them} on any member, and ${pkg.product} does not try again.`,
     };
   }
@@ -34,7 +34,7 @@ export function formatUnavailable(
           ? ' The failure is on every member, so the definition or the service behind it is at fault.'
           : '');
   return {
-    title: `${subject} ${inflect(count, 'is', 'are')} unavailable on ${names}${said === null ? '' : `: ${quoteOutput(said)}`}`,
+    name: `${subject} ${inflect(count, 'is', 'are')} unavailable on ${names}${said === null ? '' : `: ${quoteOutput(said)}`}`,
     cause: joinSentences(
       `${pkg.product} is online on ${names}, but no instance that uses ${them} can start there.`,
       users === undefined ? null : `That affects ${formatPoolUsers(users)}.`,

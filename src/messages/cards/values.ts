@@ -8,6 +8,7 @@ import { isScheduled, type Run, type RunState, type StepState } from '../../doma
 import type { DaemonStateData } from '../../json/data.ts';
 import { getMessages } from '../../procedures/index.ts';
 import { formatScheduledTime, isoTime } from '../../text/time.ts';
+import { type VerbForms, VERBS } from '../../text/verbs.ts';
 
 /** Formats a timestamp as `04:55 UTC`, or as `03-01 23:50 UTC` if it is not on the same day as `now`. */
 export function clockTime(at: number, now: number): string {
@@ -58,6 +59,13 @@ const RUN_STATE_LABELS: Readonly<Record<RunState, string>> = {
 export function runNoun({ plan }: Pick<Run, 'plan'>): string {
   const procedure = readProcedure(plan);
   return getMessages(procedure).noun(procedure, getPackaging(plan), plan);
+}
+
+/** Says what a run does, as in `start LXD on m1`, `starting LXD on m1` or `started LXD on m1`. */
+export function formatRunAction({ plan }: Pick<Run, 'plan'>, form: keyof VerbForms): string {
+  const procedure = readProcedure(plan);
+  const { verb, object } = getMessages(procedure).action(procedure, getPackaging(plan), plan);
+  return `${VERBS[verb][form]} ${object}`;
 }
 
 export function formatStrategySummary(name: RunType): string {

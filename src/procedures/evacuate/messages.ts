@@ -23,6 +23,7 @@ export const EVACUATE_MESSAGES: ProcedureMessages<'evacuate'> = {
   summary: 'move or stop all instances of one member',
   refusalTitle: (cluster) => `Cannot evacuate a member of ${cluster}`,
   noun: ({ members }) => `evacuation of ${members.join()}`,
+  action: ({ members }) => ({ verb: 'evacuate', object: members.join() }),
   progress: ({ members }) => `evacuating ${members.join()}`,
   success: ({ members }) => `${members.join()} evacuated`,
   describe(plan, { members: [member = ''], details: { fates, hostBlockers, notes = [] }, options }) {
@@ -57,6 +58,7 @@ export const RESTORE_MESSAGES: ProcedureMessages<'restore'> = {
   summary: 'return the instances of an evacuated member',
   refusalTitle: (cluster) => `Cannot restore a member of ${cluster}`,
   noun: ({ members }) => `restore of ${members.join()}`,
+  action: ({ members }) => ({ verb: 'restore', object: members.join() }),
   progress: ({ members }) => `restoring ${members.join()}`,
   success: ({ members }) => `${members.join()} restored`,
   describe(plan, { members: [member = ''], details }) {

@@ -12,6 +12,7 @@ export const HOLD_MESSAGES: ProcedureMessages<'hold'> = {
   summary: 'hold automatic snap refreshes of LXD on all members',
   refusalTitle: (cluster) => `Cannot hold refreshes on ${cluster}`,
   noun: () => 'refresh hold',
+  action: () => ({ verb: 'hold', object: 'refreshes' }),
   progress: () => 'holding refreshes',
   success: () => 'refreshes held',
   describe: ({ cluster }, { details }) => ({
@@ -31,6 +32,7 @@ export const UNHOLD_MESSAGES: ProcedureMessages<'unhold'> = {
   summary: 'allow automatic snap refreshes of LXD on all members',
   refusalTitle: (cluster) => `Cannot release the refresh hold on ${cluster}`,
   noun: () => 'refresh hold release',
+  action: () => ({ verb: 'release', object: 'the refresh hold' }),
   progress: () => 'releasing the refresh hold',
   success: () => 'refresh hold released',
   describe: ({ cluster }, { details }) => ({

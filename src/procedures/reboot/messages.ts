@@ -26,6 +26,7 @@ export const REBOOT_MESSAGES: ProcedureMessages<'reboot'> = {
   summary: 'evacuate, reboot and restore one member at a time',
   refusalTitle: (cluster) => `Cannot reboot ${cluster}`,
   noun: ({ details }) => (details.hosts.length === 1 ? `reboot of ${listHosts(details)}` : 'rolling reboot'),
+  action: ({ details }) => ({ verb: 'reboot', object: formatScope(details) }),
   progress: ({ details }) => `rebooting ${formatScope(details)}`,
   success: ({ details }) => `${formatScope(details)} rebooted`,
   describe: (plan, { details, options }) => ({

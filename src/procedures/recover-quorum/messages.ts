@@ -25,6 +25,7 @@ export const RECOVER_QUORUM_MESSAGES: ProcedureMessages<'recover-quorum'> = {
   summary: 'restore the quorum without the dead members, from the newest raft log of the survivors',
   refusalTitle: (cluster) => `Cannot recover the quorum of ${cluster}`,
   noun: () => 'quorum recovery',
+  action: () => ({ verb: 'recover', object: 'the quorum' }),
   progress: () => 'recovering the quorum',
   success: ({ members }) => `quorum recovered without ${listTruncated(members)}`,
   describe,

@@ -21,6 +21,7 @@ export const RECOVERY_MESSAGES: ProcedureMessages<RunType> = {
   summary: 'a strategy from a newer Lockstep version',
   refusalTitle: (cluster) => `Cannot recover ${cluster}`,
   noun: () => 'recovery',
+  action: () => ({ verb: 'recover', object: 'the cluster' }),
   progress: () => 'recovering',
   success: (_, { givenUp }) => (givenUp === undefined ? 'recovered' : `recovered without ${givenUp.member}`),
   describe(plan) {

@@ -33,6 +33,7 @@ export const CERTIFICATE_MESSAGES: ProcedureMessages<'renew-certificate'> = {
   summary: 'replace the cluster certificate, or repair a member that missed a renewal',
   refusalTitle: (cluster) => `Cannot renew the certificate of ${cluster}`,
   noun: (operation) => (isRepair(operation) ? 'certificate repair' : 'certificate renewal'),
+  action: (operation) => ({ verb: isRepair(operation) ? 'repair' : 'renew', object: 'the cluster certificate' }),
   progress: (operation) => `${isRepair(operation) ? 'repairing' : 'renewing'} the cluster certificate`,
   success: (operation) =>
     isRepair(operation)

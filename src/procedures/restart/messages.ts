@@ -18,6 +18,10 @@ export const RESTART_MESSAGES: ProcedureMessages<'restart'> = {
   summary: 'restart the daemon while the instances keep running',
   refusalTitle: (cluster) => `Cannot restart ${cluster}`,
   noun: (operation, pkg) => `${getSubject(operation, pkg)} ${onlyStarts(operation) ? 'start' : 'restart'}`,
+  action: (operation, pkg) => ({
+    verb: onlyStarts(operation) ? 'start' : 'restart',
+    object: `${getSubject(operation, pkg)} on ${formatMembers(operation)}`,
+  }),
   progress: (operation, pkg) => `${onlyStarts(operation) ? 'starting' : 'restarting'} ${getSubject(operation, pkg)}`,
   success: (operation, plan) =>
     `${getSubject(operation, getPackaging(plan))} ${onlyStarts(operation) ? 'started' : 'restarted'} on ${formatMembers(operation)}`,

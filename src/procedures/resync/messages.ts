@@ -14,6 +14,7 @@ export const RESYNC_MESSAGES: ProcedureMessages<'resync'> = {
   summary: "replace one member's damaged database files with the leader's copy",
   refusalTitle: (cluster) => `Cannot resync a member of ${cluster}`,
   noun: (operation) => `resync of ${getMember(operation)}`,
+  action: (operation) => ({ verb: 'resync', object: getMember(operation) }),
   progress: (operation) => `resyncing ${getMember(operation)}`,
   success: (operation) => `${getMember(operation)} resynced`,
   describe(plan, operation) {

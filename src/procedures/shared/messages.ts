@@ -118,6 +118,7 @@ export const NEWER_OPERATION_MESSAGES: ProcedureMessages<RunType> = {
   summary: 'an operation from a newer Lockstep version',
   refusalTitle: (cluster) => `Cannot change ${cluster}`,
   noun: ({ name }) => name,
+  action: ({ name }) => ({ verb: 'run', object: name }),
   progress: ({ name }) => `running ${name}`,
   success: ({ name }) => `${name} succeeded`,
   describe: () => ({ action: UNKNOWN, downtime: UNKNOWN, instances: UNKNOWN, rollback: UNKNOWN }),

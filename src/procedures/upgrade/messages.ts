@@ -34,6 +34,7 @@ export const UPGRADE_MESSAGES: ProcedureMessages<'upgrade'> = {
   summary: 'move all members to another version together',
   refusalTitle: (cluster) => formatUpgradeRefusalTitle(cluster, 'upgrade'),
   noun: (_operation, _pkg, plan) => getDirection(plan),
+  action: (_operation, _pkg, plan) => ({ verb: getDirection(plan), object: `the cluster to ${formatTarget(plan)}` }),
   subject: (plan) => `${getDirection(plan)} to ${formatTarget(plan)}`,
   progress: (_operation, _pkg, plan) => (isDowngrade(plan) ? 'downgrading' : 'upgrading'),
   success: (_, plan) => `${getDirection(plan)}d to ${formatTarget(plan)}`,
