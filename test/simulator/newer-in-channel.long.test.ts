@@ -90,7 +90,7 @@ test('announces a newer revision in the channel once, even across a restart', as
     expect(await watchUntil(() => listAnnouncements().length > 0)).toBe(1);
     expect(listAnnouncements()).toHaveLength(1);
     expect(listAnnouncements()[0]).toContain(
-      'Channel 5.21/stable offers LXD 5.21.3 (revision 32455, 402 API extensions); m1, m2 and m3 have 5.21.2 (387 API extensions)',
+      'Channel 5.21/stable offers LXD 5.21.3: revision 32455, 402 API extensions; m1, m2 and m3 have 5.21.2 (387 API extensions)',
     );
     expect(listAnnouncements()[0]).toContain('not held on m1 and m2');
     expect(listAnnouncements()[0]).toContain('so that you can upgrade all members together');

@@ -30,7 +30,8 @@ export const CERTIFICATES_ADVICE: AdviceTable<keyof CertificatesParams> = {
   },
   'certificate-expiring': {
     describe: ({ members, says }, pkg) => ({
-      name: `${nameCertificate(members, says)} expires in ${formatDuration(says.remainingMs)} (${toIsoDate(says.notAfter)})`,
+      name: `${nameCertificate(members, says)} expires on ${toIsoDate(says.notAfter)}`,
+      details: `${formatDuration(says.remainingMs)} left`,
       cause: joinSentences(
         `After that date, ${describeImpact(members, says)}. ${pkg.product} gives no warning of its own.`,
         says.certificate === 'cluster'
@@ -43,7 +44,8 @@ export const CERTIFICATES_ADVICE: AdviceTable<keyof CertificatesParams> = {
   },
   'certificate-expired': {
     describe: ({ members, says }) => ({
-      name: `${nameCertificate(members, says)} expired ${formatDuration(-says.remainingMs)} ago (${toIsoDate(says.notAfter)})`,
+      name: `${nameCertificate(members, says)} has expired`,
+      details: `${formatDuration(-says.remainingMs)} ago, on ${toIsoDate(says.notAfter)}`,
       cause:
         `Until it is replaced, ${describeImpact(members, says)}. ` +
         `Existing connections may still work, but a member that restarts does not come back. Instances keep running.`,
@@ -56,7 +58,7 @@ function formatMismatch({ members, says }: FindingData<'certificate-mismatch'>, 
   const names = listTruncated(members);
   if (says.of === 'not-loaded') {
     return {
-      name: `${pkg.product} on ${names} has not loaded the cluster certificate that is on disk`,
+      name: `${pkg.product} on ${names} has not loaded the new cluster certificate`,
       cause:
         `cluster.crt was replaced on ${names} after ${pkg.product} started, and ${pkg.product} reads it only at startup. ` +
         `Members that use different certificates reject each other's connections.`,

@@ -21,7 +21,8 @@ export const CRASHES_ADVICE: AdviceTable<keyof CrashesParams> = {
       const names = listTruncated(members);
       const reason = pattern === 'aborted' ? explainCrash(frame, members.length) : getStartupErrors(pkg)[pattern];
       return {
-        name: `${pkg.product} on ${names} has crashed${count === 1 ? '' : ` ${count} times in ${formatMinutes(withinMs)}`}: ${quoteOutput(said)}`,
+        name: `${pkg.product} on ${names} has crashed`,
+        details: `${count === 1 ? '' : `${count} times in ${formatMinutes(withinMs)}, with `}${quoteOutput(said)}`,
         cause: joinSentences(
           `systemd has restarted ${pkg.product} on ${names}, most recently ${formatMinutes(agoMs)} ago, and it is online now.`,
           reason === undefined ? 'The journal does not show what ended it.' : `Cause: ${reason}.`,
@@ -38,7 +39,8 @@ export const CRASHES_ADVICE: AdviceTable<keyof CrashesParams> = {
   },
   'error-recurring': {
     describe: ({ members, says: { said, count, forMs, others, support, ...about } }, pkg) => ({
-      name: `${pkg.product} on ${listTruncated(members)} keeps logging an error${formatSubjects(about)}: ${quoteOutput(said)}`,
+      name: `${pkg.product} on ${listTruncated(members)} keeps logging an error${formatSubjects(about)}`,
+      details: quoteOutput(said),
       cause: joinSentences(
         `The error has appeared at least ${count} times in ${formatMinutes(forMs)}, and Lockstep does not know its cause.`,
         SUPPORT[support ?? 'none'],

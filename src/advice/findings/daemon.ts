@@ -68,7 +68,8 @@ export const DAEMON_ADVICE: AdviceTable<keyof DaemonParams> = {
           };
         case 'hanging':
           return {
-            name: `${pkg.product} startup on ${names} has been stuck for ${formatDuration(says.forMs)}${says.said === null ? '' : `, last log line: ${quoteOutput(says.said)}`}`,
+            name: `${pkg.product} startup is stuck on ${names}`,
+            details: `${formatDuration(says.forMs)} so far${says.said === null ? '' : `, and the last log line is ${quoteOutput(says.said)}`}`,
             cause:
               `Startup normally takes a few minutes at most and ${pkg.product} is not waiting for another member, so it is hung. All ${pkg.product} commands on ${names} hang too, but instances keep running. ` +
               `${formatHangCause(says.at, pkg)} ` +
@@ -97,7 +98,7 @@ export const DAEMON_ADVICE: AdviceTable<keyof DaemonParams> = {
           };
         case 'not-after-reboot':
           return {
-            name: `${pkg.product} on ${names} is running but will not start after a reboot`,
+            name: `${pkg.product} is not enabled at boot on ${names}`,
             cause:
               `A unit that starts ${pkg.product} at boot is disabled on ${names}, for example by "${pkg.hasSnapd ? 'snap stop --disable' : 'systemctl disable'}". ` +
               `There is no impact until the next reboot, after which ${pkg.product} and the instances on ${inflect(count, 'that member', 'those members')} will stay down.`,
@@ -119,7 +120,7 @@ export const DAEMON_ADVICE: AdviceTable<keyof DaemonParams> = {
     describe: ({ members, says: { change, said } }, pkg) => {
       const names = listTruncated(members);
       return {
-        name: `The LXD snap is installed on ${names}, but its systemd units are missing`,
+        name: `The systemd units of the LXD snap are missing on ${names}`,
         cause: joinSentences(
           `systemd has no unit to run ${pkg.product} with on ${names}, so ${pkg.product} cannot be started there.`,
           said === null ? null : `snapd failed on this in change ${change}: ${quoteOutput(said)}.`,
@@ -204,10 +205,10 @@ function formatFailedUnit(members: readonly string[], { why, line }: FailedUnitP
         : 'The most recent fatal line in the log shows why it failed.',
     failure === null || line === null ? null : formatCircumstances(members[0] ?? '', line),
   );
-  const failed = pkg.crashLoops
+  const name = pkg.crashLoops
     ? `systemd gave up restarting ${pkg.product} on ${names}`
     : `${pkg.product} has failed on ${names} and is not being restarted`;
-  return { name: `${failed}${line === null ? '' : `: ${quoteOutput(line.said)}`}`, cause };
+  return { name, details: line === null ? undefined : quoteOutput(line.said), cause };
 }
 
 function draftUnitRepair(

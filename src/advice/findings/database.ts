@@ -10,7 +10,8 @@ import { deferRestart } from '../shared/restarts.ts';
 export const DATABASE_ADVICE: AdviceTable<keyof DatabaseParams> = {
   'database-silent': {
     describe: ({ members, says: { said, full } }, pkg) => ({
-      name: `${pkg.product} is running on ${listTruncated(members)}, but the cluster database is not responding${said === null ? '' : `: ${quoteOutput(said)}`}`,
+      name: `The cluster database is not responding on ${listTruncated(members)}`,
+      details: said === null ? undefined : quoteOutput(said),
       cause:
         `${pkg.product} on ${listTruncated(members)} reports that it is ready, but queries to the cluster database get no response. ` +
         `Almost every ${pkg.client} command hangs or fails and nothing can be changed, but instances keep running. ` +
@@ -34,14 +35,15 @@ export const DATABASE_ADVICE: AdviceTable<keyof DatabaseParams> = {
       const names = listTruncated(members);
       if (request === 'leader') {
         return {
-          name: `${pkg.product} on ${names} cannot find the database leader, although the cluster has one`,
+          name: `${pkg.product} on ${names} cannot find the database leader`,
           cause:
             `${pkg.product} on ${names} has been looking for the leader for more than 5 min, while ${listTruncated(responsive)} can reach it. ` +
             `No connection error is known, so the daemon is probably stuck, or its list of members is outdated. Instances keep running.`,
         };
       }
       return {
-        name: `${pkg.product} on ${names} reports that it is ready, but ${request === 'api' ? 'its API' : 'its database connection'} does not respond`,
+        name: `The ${request === 'api' ? `${pkg.product} API` : 'database connection'} on ${names} does not respond`,
+        details: `${pkg.product} still reports that it is ready`,
         cause: joinSentences(
           `${request === 'api' ? `Commands such as "${pkg.client} cluster list"` : 'All commands that need the cluster database'} hang or fail on ${names}${responsive.length === 0 ? '' : `, while ${listTruncated(responsive)} ${inflect(responsive.length, 'responds', 'respond')}`}.`,
           diskError === null

@@ -60,7 +60,11 @@ export const DEAD_MEMBERS_ADVICE: AdviceTable<keyof DeadMembersParams> = {
       const { members: confirmed = [], unconfirmed = [] } = overwritten ?? {};
       const survivors = listTruncated(confirmed);
       return {
-        name: `${isOnlyInstances ? 'Instances are' : `${pkg.product} is`} running on ${names}, which ${inflect(members.length, 'was', 'were')} declared dead${confirmed.length === 0 ? '' : `, and ${survivors} now ${inflect(confirmed.length, 'serves', 'serve')} the old database`}`,
+        name: `${isOnlyInstances ? 'Instances are' : `${pkg.product} is`} running on ${names}, which ${inflect(members.length, 'was', 'were')} declared dead`,
+        details:
+          confirmed.length === 0
+            ? undefined
+            : `${survivors} now ${inflect(confirmed.length, 'serves', 'serve')} the old database`,
         cause: joinSentences(
           `${runs.length === 0 ? 'A quorum recovery' : `${inflect(runs.length, 'Run', 'Runs')} ${listAll(runs)}`} gave up ${names}, and the cluster has continued without ${inflect(members.length, 'it', 'them')}.`,
           instances === 0
@@ -93,7 +97,8 @@ export const DEAD_MEMBERS_ADVICE: AdviceTable<keyof DeadMembersParams> = {
     describe: ({ members, says: { run, isReachable } }, pkg) => {
       const names = listTruncated(members);
       return {
-        name: `A quorum recovery is unfinished on ${names}, and members that it left out are back`,
+        name: `A quorum recovery is unfinished on ${names}`,
+        details: 'members that it left out are back',
         cause: joinSentences(
           isReachable
             ? `Run ${run} has rewritten the raft log on ${names}, but ${pkg.product} has not used it yet, so undoing that loses nothing.`

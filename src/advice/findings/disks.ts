@@ -16,17 +16,17 @@ import { formatPools, formatPoolUsers } from '../shared/pool-users.ts';
 export const DISKS_ADVICE: AdviceTable<keyof DisksParams> = {
   'disk-low': {
     describe: ({ says: { free, factor, isFull } }, pkg) => {
-      const amounts = listTruncated(
-        free.map(
-          ({ member, bytes, inodes }) =>
-            `${member} (${inodes === undefined ? formatMebibytes(bytes) : `${inodes} inodes`} free)`,
-        ),
-      );
+      const names = listTruncated(free.map(({ member }) => member));
+      const amounts = free.map(({ member, bytes, inodes }) => {
+        const amount = inodes === undefined ? formatMebibytes(bytes) : `${inodes} inodes`;
+        return free.length === 1 ? `${amount} free` : `${amount} free on ${member}`;
+      });
       const required = `Free space must be ${factor} times the database size and at least 64 MiB, because Lockstep backs up the database directory before any change and ${pkg.product} writes 8 MiB segments.`;
       return {
         name: isFull
-          ? `The disk of the ${pkg.product} database is full on ${amounts}`
-          : `Low disk space for the ${pkg.product} database on ${amounts}`,
+          ? `The disk of the ${pkg.product} database is full on ${names}`
+          : `Low disk space for the ${pkg.product} database on ${names}`,
+        details: listTruncated(amounts),
         cause: isFull
           ? `${pkg.product} cannot write its database on a full disk, which makes queries hang or fail. An ${pkg.product} that restarts on a full disk does not come back. ${required}`
           : `${required} If the disk fills up, ${pkg.product} cannot start its database and will fail on its next restart.`,
@@ -36,7 +36,7 @@ export const DISKS_ADVICE: AdviceTable<keyof DisksParams> = {
   },
   'disk-read-only': {
     describe: ({ members }, pkg) => ({
-      name: `The file system of the ${pkg.product} database is read-only on ${listTruncated(members)}`,
+      name: `The disk of the ${pkg.product} database is read-only on ${listTruncated(members)}`,
       cause:
         `The kernel makes a file system read-only after an I/O error or when it finds corruption, so the disk may be failing. ` +
         `${pkg.product} cannot write its database there, and cannot start once it has stopped. Instances whose volumes are on that file system cannot write either.`,
@@ -70,7 +70,8 @@ function formatFull(where: string, says: LowSpace): FindingText {
       ? `The disk under storage ${formatPools(all)} is`
       : `Storage ${formatPools(pools)} ${inflect(pools.length, 'is', 'are')}`;
   return {
-    name: `${subject} full ${where}${instanceCount === 0 ? '' : `, so ${formatPoolUsers(says)} cannot write`}`,
+    name: `${subject} full ${where}`,
+    details: instanceCount === 0 ? undefined : `${formatPoolUsers(says)} cannot write`,
     cause: joinSentences(
       `There ${lacksInodes ? 'are' : 'is'} ${formatFree(says)}. Writes fail, which can damage the data of a running instance, and a stopped one may not start.`,
       formatLoopFiles(says),
@@ -108,7 +109,11 @@ function formatLow(where: string, says: LowSpace, pkg: Packaging): FindingText {
   const all = [...pools, ...loopPools];
   const subject = all.length === 0 ? `the ${pkg.product} database` : `storage ${formatPools(all)}`;
   return {
-    name: `Space is running out ${where} ${loopPools.length > 0 ? 'on the disk under' : 'for'} ${subject} (${formatFree(says)})`,
+    name:
+      loopPools.length > 0
+        ? `Disk space is low ${where} under ${subject}`
+        : `Space is running out ${where} for ${subject}`,
+    details: formatFree(says),
     cause: joinSentences(
       `Less than a tenth is free${instanceCount === 0 ? '' : `, and ${formatPoolUsers(says)} cannot write once it is full`}.`,
       formatLoopFiles(says),
@@ -126,7 +131,8 @@ function formatLowMetadata(
 ): FindingText {
   const percent = Math.floor(100 - (100 * metadata.freeBytes) / metadata.totalBytes);
   return {
-    name: `The metadata of storage ${formatPools(says.pools)} is ${percent}% full ${where}`,
+    name: `The metadata of storage ${formatPools(says.pools)} is filling up ${where}`,
+    details: `${percent}% in use`,
     cause:
       `The thin pool turns read-only when its metadata is full${says.instanceCount === 0 ? '' : `, and ${formatPoolUsers(says)} cannot write from then on`}. ` +
       `Its data has ${formatFree(says)}.`,

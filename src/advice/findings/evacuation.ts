@@ -5,19 +5,16 @@ import { buildPart, draftFix, draftManual, draftRestart, draftSymptom } from '..
 import { runOn } from '../../procedures/shared/manual-commands.ts';
 import { inflect, listTruncated, quoteOutput } from '../../text/grammar.ts';
 import { formatDuration } from '../../text/time.ts';
-import type { AdviceTable } from '../shared/advice-table.ts';
+import type { AdviceTable, FindingText } from '../shared/advice-table.ts';
 import { draftRestore } from '../shared/membership-steps.ts';
 
 export const EVACUATION_ADVICE: AdviceTable<keyof EvacuationParams> = {
   'member-evacuated': {
-    describe: ({ members, says: { stuck, silentMs, healed, stopped } }, pkg) => {
-      const names = listTruncated(members);
+    describe: ({ members, says }, pkg) => {
+      const { stuck, healed } = says;
       const count = members.length;
       return {
-        name:
-          stuck.length > 0
-            ? `${listTruncated(stuck)} ${inflect(stuck.length, 'is', 'are')} evacuated and ${silentMs === null ? 'not online' : `${inflect(stuck.length, 'has', 'have')} been offline for ${formatDuration(silentMs)}`}`
-            : `${names} ${inflect(count, 'is', 'are')} evacuated${stopped === undefined ? '' : `, and ${listTruncated(stopped)} ${inflect(stopped.length, 'stays', 'stay')} stopped until the restore`}`,
+        ...nameEvacuation(members, says),
         cause:
           `${formatEvacuationCause(members, healed)} Until ${inflect(count, 'it is', 'they are')} restored, ` +
           `${pkg.product} starts no instance there and places no new ones there. ` +
@@ -73,7 +70,8 @@ export const EVACUATION_ADVICE: AdviceTable<keyof EvacuationParams> = {
   },
   'operation-stuck': {
     describe: ({ members, says: { id, ageMs } }, pkg) => ({
-      name: `${id === null ? 'A move' : 'An operation'} on ${listTruncated(members)} has been running for at least ${formatDuration(ageMs)}`,
+      name: `${id === null ? 'A move' : 'An operation'} on ${listTruncated(members)} may be stuck`,
+      details: `it has been running for at least ${formatDuration(ageMs)}`,
       cause:
         `${id === null ? 'Every probe since then has shown a move there' : `Operation ${id} moves, creates, deletes, starts or stops an instance`}. ` +
         `It is probably stuck, unless it copies a very large volume. ${pkg.product} has no timeout for it, and it blocks evacuations and reboots of that member.`,
@@ -85,7 +83,7 @@ export const EVACUATION_ADVICE: AdviceTable<keyof EvacuationParams> = {
   },
   'healing-on': {
     describe: ({ members, says: { thresholdS } }, pkg) => ({
-      name: `Automatic healing is enabled (${thresholdS} s) while ${listTruncated(members)} may be offline`,
+      name: `Automatic healing is enabled while ${listTruncated(members)} may be offline`,
       cause:
         `Because cluster.healing_threshold is set, ${pkg.product} evacuates a member after ${thresholdS} s without a heartbeat and starts its instances elsewhere. ` +
         `Containers keep running when their member's daemon is down or cut off, so an instance could run twice on the same volume and corrupt its data. ` +
@@ -110,6 +108,23 @@ export const EVACUATION_ADVICE: AdviceTable<keyof EvacuationParams> = {
     }),
   },
 };
+
+function nameEvacuation(
+  members: readonly string[],
+  { stuck, silentMs, stopped }: EvacuationParams['member-evacuated'],
+): Omit<FindingText, 'cause'> {
+  const named = stuck.length > 0 ? stuck : members;
+  const name = `${listTruncated(named)} ${inflect(named.length, 'is', 'are')} evacuated`;
+  if (stuck.length > 0) {
+    if (silentMs === null) return { name: `${name} and not online` };
+    return { name: `${name} and offline`, details: `no heartbeat for ${formatDuration(silentMs)}` };
+  }
+  if (stopped === undefined) return { name };
+  return {
+    name,
+    details: `${listTruncated(stopped)} ${inflect(stopped.length, 'stays', 'stay')} stopped until the restore`,
+  };
+}
 
 function formatEvacuationCause(members: readonly string[], healed: readonly string[] | undefined): string {
   const subject = `${listTruncated(members)} ${inflect(members.length, 'was', 'were')} evacuated`;

@@ -16,12 +16,14 @@ export const HANGS_ADVICE: AdviceTable<keyof HangsParams> = {
       const impact = `All ${pkg.product} commands on ${names} hang, but instances keep running.`;
       if (of === 'suspended') {
         return {
-          name: `${pkg.product} is frozen on ${names}: its process is suspended`,
+          name: `${pkg.product} is frozen on ${names}`,
+          details: 'its process is suspended',
           cause: joinSentences(`A signal or a debugger has stopped process ${pid}.`, silence, impact),
         };
       }
       return {
-        name: `${pkg.product} is hung on ${names}: it is running but does not respond`,
+        name: `${pkg.product} is hung on ${names}`,
+        details: 'it is running but does not respond',
         cause: joinSentences(
           of === 'uninterruptible'
             ? `Process ${pid} is blocked in the kernel, usually on unresponsive storage, and cannot be ended until that responds.`
@@ -52,7 +54,8 @@ export const HANGS_ADVICE: AdviceTable<keyof HangsParams> = {
     describe: ({ members, says: { forMs, hasExited } }, pkg) => {
       const names = listTruncated(members);
       return {
-        name: `${pkg.product} ${forMs === null ? 'is' : 'has been'} shutting down on ${names}${forMs === null ? '' : ` for ${formatDuration(forMs)}`}`,
+        name: `${pkg.product} is shutting down on ${names}`,
+        details: forMs === null ? undefined : `${formatDuration(forMs)} so far`,
         cause:
           hasExited && pkg.hasSnapd
             ? `The daemon on ${names} has exited, but the snap's stop script is still running. It shuts down LXCFS and unmounts file systems, and LXD cannot start until it ends.`
@@ -70,7 +73,7 @@ export const HANGS_ADVICE: AdviceTable<keyof HangsParams> = {
   },
   'socket-missing': {
     describe: ({ members }, pkg) => ({
-      name: `${pkg.product} is running on ${listTruncated(members)} but its socket is not responding`,
+      name: `The ${pkg.product} socket on ${listTruncated(members)} is not responding`,
       cause:
         `The service is active and the process is running, but the unix socket is missing, refuses connections or does not respond. ` +
         `The socket unit may be stopped, the socket file may have been deleted, or the daemon may be hung. ` +

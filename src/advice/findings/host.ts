@@ -20,7 +20,8 @@ export const HOST_ADVICE: AdviceTable<keyof HostParams> = {
       const offsets = says.offsets.map(({ member, offsetMs }) => `${member} ${formatClockOffset(offsetMs)}`);
       const reference = says.of === 'members' ? 'between members' : 'from the Lockstep host';
       return {
-        name: `Clock skew of more than 5 s ${reference}: ${listTruncated(offsets)}`,
+        name: `Clock skew of more than 5 s ${reference}`,
+        details: listTruncated(offsets),
         cause:
           `The clock on ${listTruncated(members)} differs from the clock on the Lockstep host. ` +
           (says.isCutOff
@@ -39,8 +40,9 @@ export const HOST_ADVICE: AdviceTable<keyof HostParams> = {
       return {
         name:
           of === 'missing'
-            ? `${names} no longer has its cluster address ${formatReported(address)}`
-            : `The cluster address of ${names}, ${formatReported(address)}, does not resolve there`,
+            ? `${names} no longer has its cluster address`
+            : `The cluster address of ${names} does not resolve there`,
+        details: formatReported(address),
         cause:
           `The other members know ${names} only by this address, and ${pkg.product} cannot listen on it. ` +
           (of === 'missing'

@@ -23,7 +23,7 @@ export const INSTALLATION_ADVICE: AdviceTable<keyof InstallationParams> = {
   },
   'not-a-snap': {
     describe: ({ members }, pkg) => ({
-      name: `${pkg.product} on ${listTruncated(members)} is not installed from a package that Lockstep knows`,
+      name: `${pkg.product} on ${listTruncated(members)} is not from a known package`,
       cause:
         `Lockstep knows only the file paths and services of the LXD snap and of Debian's and Zabbly's packages, and this ${pkg.product} was installed another way. ` +
         `Lockstep reports what it can read there but makes no changes.`,
@@ -54,7 +54,8 @@ export const INSTALLATION_ADVICE: AdviceTable<keyof InstallationParams> = {
   },
   'shutdown-unit-inactive': {
     describe: ({ members }, pkg) => ({
-      name: `The next shutdown of ${listTruncated(members)} will not stop the instances cleanly`,
+      name: `The instance shutdown unit is inactive on ${listTruncated(members)}`,
+      details: 'the next shutdown will not stop the instances cleanly',
       cause: `${pkg.shutdownUnit} shuts the instances down with the host, but it is not active, as after a stop of ${pkg.socket}. Starting it affects no running instance.`,
     }),
     steps: ({ members, names }, { pkg }) =>

@@ -8,11 +8,13 @@ import { buildPart, draftFix, draftManual, draftSymptom, draftWait, type StepDra
 import { runOn } from '../../procedures/shared/manual-commands.ts';
 import { formatReported, inflect, listAll, listTruncated } from '../../text/grammar.ts';
 import { formatInstances, formatProcessName } from '../../text/stop-gate.ts';
-import type { AdviceTable } from '../shared/advice-table.ts';
+import type { AdviceTable, FindingText } from '../shared/advice-table.ts';
 import { draftRestore } from '../shared/membership-steps.ts';
 
 /** The stop hook of a copy ignores where the instance is recorded. */
 const EPHEMERAL_WARNING = 'For an ephemeral instance, power off, because a kill would delete it';
+
+const MAX_NAMED_INSTANCES = 3;
 
 type Instances = readonly Pick<MisplacedCopy, 'member' | 'name'>[];
 
@@ -20,8 +22,14 @@ export const INSTANCES_ADVICE: AdviceTable<keyof InstancesParams> = {
   'instance-duplicated': {
     describe: ({ members, says: { copies, count } }) => {
       const hosts = listTruncated([...new Set([...copies.flatMap(({ other }) => other ?? []), ...members])]);
+      const { name, details } = nameInstances(
+        copies,
+        count,
+        `${inflect(count, 'runs', 'run')} on more than one member`,
+      );
       return {
-        name: `${formatInstances(copies, count)} ${inflect(count, 'runs', 'run')} on more than one member: ${hosts}`,
+        name,
+        details: details === undefined ? hosts : `${details}, on ${hosts}`,
         cause:
           `On shared storage, both copies write to the same volume, which corrupts it. ` +
           `This happens when an instance is moved off a member that is only cut off, for example by automatic healing. Check the file system of each affected instance afterward.`,
@@ -47,23 +55,23 @@ export const INSTANCES_ADVICE: AdviceTable<keyof InstancesParams> = {
   'instance-stray': {
     describe: ({ members, says: { of, copies, count } }, pkg) => {
       const names = listTruncated(members);
-      const subject = `${formatInstances(copies, count)} ${inflect(count, 'runs', 'run')} on ${names}`;
+      const runs = `${inflect(count, 'runs', 'run')} on ${names}`;
       const them = inflect(count, 'it', 'them');
       if (of === 'evacuated') {
         return {
-          name: `${subject}, which ${inflect(members.length, 'is', 'are')} evacuated`,
+          ...nameInstances(copies, count, `${runs}, which ${inflect(members.length, 'is', 'are')} evacuated`),
           cause: `Whatever runs on an evacuated member stops with its host, and ${pkg.product} cannot evacuate a member twice. The evacuation failed halfway, or an instance arrived during it.`,
         };
       }
       if (of === 'unrecorded') {
         return {
-          name: `${subject}, but the cluster has no record of ${them}`,
+          ...nameInstances(copies, count, `${runs}, but the cluster has no record of ${them}`),
           cause: `${pkg.product} cannot stop, move or back up an instance that is not in its database, and does not start it again. The record is lost if a member is removed by force or the database goes back to an earlier state.`,
         };
       }
       const homes = listTruncated([...new Set(copies.map(({ other }) => formatReported(other ?? '')))]);
       return {
-        name: `${subject}, but the cluster records ${them} on ${homes}`,
+        ...nameInstances(copies, count, `${runs}, but the cluster records ${them} on ${homes}`),
         cause: `${pkg.product} does not know about ${inflect(count, 'this copy', 'these copies')}. A start on ${homes} would run a second one on the same volume, which corrupts it.`,
       };
     },
@@ -99,7 +107,11 @@ export const INSTANCES_ADVICE: AdviceTable<keyof InstancesParams> = {
   },
   'instance-unverified': {
     describe: ({ members, says: { of, instances, count } }) => ({
-      name: `${formatInstances(instances, count)} ${inflect(count, 'runs', 'run')} on ${listTruncated(members)}, and may be migrating`,
+      ...nameInstances(
+        instances,
+        count,
+        `${inflect(count, 'runs', 'run')} on ${listTruncated(members)}, and may be migrating`,
+      ),
       cause:
         `${of === 'moving' ? 'A move is in progress there, but the cluster database does not say of which instance' : 'The instance records and running operations could not be read'}. ` +
         'Lockstep therefore cannot rule out a second copy, which would corrupt a shared volume. It refuses evacuations, restores and reboots until it can.',
@@ -111,7 +123,7 @@ export const INSTANCES_ADVICE: AdviceTable<keyof InstancesParams> = {
     describe: ({ says: { run, instances, count, paused } }, pkg) => {
       const them = inflect(count, 'it', 'them');
       return {
-        name: `${formatInstances(instances, count)} ${inflect(count, 'was', 'were')} left stopped by run ${run}`,
+        ...nameInstances(instances, count, `${inflect(count, 'was', 'were')} left stopped by run ${run}`),
         cause:
           `${inflect(count, 'It was', 'They were')} running before that run, which ${paused === undefined ? 'ended early' : 'is paused'}, and ${pkg.product} will not start ${them} by itself. ` +
           `This warning ends once an instance has been seen running or is deleted${paused === undefined ? ', and otherwise after 7 days' : ''}.`,
@@ -128,18 +140,21 @@ export const INSTANCES_ADVICE: AdviceTable<keyof InstancesParams> = {
   },
   'instance-down': {
     describe: ({ members, says: { instances, count, obstacle, isUnconfirmed } }, pkg) => {
-      const subject = `${formatInstances(instances, count)} ${inflect(count, 'is', 'are')}`;
       const record = `${pkg.product} last recorded ${inflect(count, 'it as running, but it has', 'them as running, but they have')} no process.`;
       if (isUnconfirmed === true && obstacle !== 'evacuated') {
         return {
-          name: `${subject} stopped on ${listTruncated(members)}, although recorded as running`,
+          ...nameInstances(
+            instances,
+            count,
+            `${inflect(count, 'is', 'are')} stopped on ${listTruncated(members)}, although recorded as running`,
+          ),
           cause:
             `${record} Lockstep has not seen ${inflect(count, 'it', 'them')} run. An instance that was killed or not started after a boot looks like this, ` +
             `but so does one that was imported from a backup or restored from a snapshot. An imported copy has the MAC address of its original.`,
         };
       }
       return {
-        name: `${subject} down on ${listTruncated(members)}`,
+        ...nameInstances(instances, count, `${inflect(count, 'is', 'are')} down on ${listTruncated(members)}`),
         cause: `${record} This happens if an instance is killed, or is not started after its host returns. To keep one stopped, set its volatile.last_state.power to STOPPED.`,
       };
     },
@@ -167,6 +182,18 @@ export const INSTANCES_ADVICE: AdviceTable<keyof InstancesParams> = {
     },
   },
 };
+
+/** A few instances are the subject of the name. More are listed or counted in the details. */
+function nameInstances(
+  instances: readonly { readonly name: string }[],
+  count: number,
+  predicate: string,
+): Omit<FindingText, 'cause'> {
+  const subject = formatInstances(instances, count);
+  return count <= MAX_NAMED_INSTANCES
+    ? { name: `${subject} ${predicate}` }
+    : { name: `Multiple instances ${predicate}`, details: subject };
+}
 
 function withParts(byHand: readonly ManualStep[]): Pick<StepDraft, 'byHand' | 'commands'> {
   return { byHand, commands: byHand.flatMap(({ commands }) => commands) };

@@ -37,7 +37,8 @@ export const INVENTORY_ADVICE: AdviceTable<keyof InventoryParams> = {
   },
   'raft-node-left-over': {
     describe: ({ says: { addresses, hasVote } }) => ({
-      name: `The database still lists ${inflect(addresses.length, 'a raft node that is no longer a cluster member', `${addresses.length} raft nodes that are no longer cluster members`)}`,
+      name: `The database still lists ${inflect(addresses.length, 'the raft node of a removed member', 'the raft nodes of removed members')}`,
+      details: listTruncated(addresses.map(formatReported)),
       cause: joinSentences(
         `A member was removed from the cluster, but its entry in the database's raft configuration remains.`,
         hasVote
@@ -99,7 +100,8 @@ function formatInventoryMismatch({ members, says }: FindingData<'inventory-misma
     };
   }
   return {
-    name: `The configured members do not match the cluster's member list${members.length > 0 ? `: check ${listTruncated(members)}` : ''}`,
+    name: `The configured members do not match the cluster's member list`,
+    details: members.length === 0 ? undefined : `check ${listTruncated(members)}`,
     cause: joinSentences(
       `Lockstep cannot tell for certain which host is which cluster member.`,
       formatMismatches(says),

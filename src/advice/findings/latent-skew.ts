@@ -14,12 +14,12 @@ export const LATENT_SKEW_ADVICE: AdviceTable<keyof LatentSkewParams> = {
         counts.map(({ runs, recorded }) => `${runs} API extensions running, ${recorded} recorded`),
       );
       const numbers = labels.size === 1 ? [...labels].join('') : 'running and recorded API extension counts differ';
-      const summary = `on ${listTruncated(members)}: ${numbers}`;
       const perMember = counts.map(
         ({ member, runs, recorded }) => `${member} has ${runs} but its row records ${recorded}`,
       );
       return {
-        name: held.length === 0 ? `Latent version skew ${summary}` : `Version skew ${summary}`,
+        name: `${held.length === 0 ? 'Latent version skew' : 'Version skew'} on ${listTruncated(members)}`,
+        details: numbers,
         cause: joinSentences(
           `The API extension counts in the nodes table were changed by hand or by a repair of a single member: ${perMember.join('; ')}.`,
           isRowLow
@@ -43,7 +43,8 @@ export const LATENT_SKEW_ADVICE: AdviceTable<keyof LatentSkewParams> = {
         case 'replaced':
           if (says.affectsInstances === true) {
             return {
-              name: `${pkg.product} on ${names} is half upgraded: do not stop or restart instances there`,
+              name: `${pkg.product} on ${names} is half upgraded`,
+              details: 'do not stop or restart instances there',
               cause: joinSentences(
                 `apt has installed another version, but the previous daemon is still running, and it calls the new binary to start an instance or run a command in one.`,
                 `Running instances are not affected, but a stopped one may not start again.`,
@@ -52,7 +53,7 @@ export const LATENT_SKEW_ADVICE: AdviceTable<keyof LatentSkewParams> = {
             };
           }
           return {
-            name: `The running ${pkg.product} on ${names} differs from the installed version`,
+            name: `The running ${pkg.product} on ${names} is not the installed one`,
             cause: joinSentences(
               `Either the ${formatPackageKind(pkg)} was replaced without restarting the daemon, or the running daemon is not from the ${formatPackageKind(pkg)}.`,
               `The next restart of ${names} will start the installed version${says.countsDiffer ? ', which has a different API extension count' : ''}.`,
@@ -61,7 +62,8 @@ export const LATENT_SKEW_ADVICE: AdviceTable<keyof LatentSkewParams> = {
           };
         case 'orphan':
           return {
-            name: `Orphaned ${pkg.product} process on ${names}: the service is not active`,
+            name: `Orphaned ${pkg.product} process on ${names}`,
+            details: 'the service is not active',
             cause:
               `An ${pkg.product} process is running on ${names} although systemd reports the service as inactive. Either it survived a stop, or it was started by hand. ` +
               `Starting the service now would run two daemons on the same database. ` +
@@ -69,7 +71,8 @@ export const LATENT_SKEW_ADVICE: AdviceTable<keyof LatentSkewParams> = {
           };
         case 'another-package':
           return {
-            name: `Another ${pkg.product} is running on ${names}: the ${pkg.hasSnapd ? 'snap' : 'service'} is stopped, but heartbeats continue`,
+            name: `Another ${pkg.product} is running on ${names}`,
+            details: `the ${pkg.hasSnapd ? 'snap' : 'service'} is stopped, but heartbeats continue`,
             cause:
               `The ${formatPackageKind(pkg)}'s service has been down for longer than the cluster's offline threshold, but ${names} still ${inflect(count, 'has a recent heartbeat', 'have recent heartbeats')}. ` +
               `Another ${pkg.product} must be running in its place, usually one from apt that was never removed. ` +

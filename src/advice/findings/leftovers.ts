@@ -9,7 +9,8 @@ import { draftUnlock } from '../shared/locks.ts';
 export const LEFTOVERS_ADVICE: AdviceTable<keyof LeftoversParams> = {
   'patch-left-over': {
     describe: ({ members }, pkg) => ({
-      name: `Leftover database patch file on ${listTruncated(members)} will run when ${pkg.product} next starts`,
+      name: `Leftover database patch file on ${listTruncated(members)}`,
+      details: `it will run when ${pkg.product} next starts`,
       cause:
         `${pkg.product} runs the SQL in a patch file once at its next start, whenever that is, and then deletes the file. ` +
         `A patch that was correct when it was written can break the cluster later, and one whose SQL fails prevents ${pkg.product} from starting. ` +
@@ -24,7 +25,8 @@ export const LEFTOVERS_ADVICE: AdviceTable<keyof LeftoversParams> = {
   },
   'recovery-tarball': {
     describe: ({ members, says: { edited } }, pkg) => ({
-      name: `${pkg.product}'s own cluster recovery is pending on ${listTruncated(members)} and applies at the next start`,
+      name: `${pkg.product}'s own cluster recovery is pending on ${listTruncated(members)}`,
+      details: 'it applies at the next start',
       cause: joinSentences(
         `A recovery was started with "${pkg.daemon} cluster edit"${edited.length > 0 ? ` on ${listTruncated(edited)}` : ''}.`,
         `That command creates a tarball that replaces the database on the other members, and a patch.global.sql on the first member that writes the new addresses to the nodes table.`,
@@ -55,7 +57,7 @@ export const LEFTOVERS_ADVICE: AdviceTable<keyof LeftoversParams> = {
   },
   'lxd-debug': {
     describe: ({ members }) => ({
-      name: `A custom lxd.debug binary overrides the snap's LXD on ${listTruncated(members)}`,
+      name: `A custom lxd.debug binary overrides LXD on ${listTruncated(members)}`,
       cause:
         `An executable named "lxd.debug" next to LXD's data directory is started instead of the snap's binary. ` +
         `The snap version on ${listTruncated(members)} therefore does not show what is running, and a refresh has no effect. ` +
@@ -85,7 +87,8 @@ export const LEFTOVERS_ADVICE: AdviceTable<keyof LeftoversParams> = {
   },
   'held-elsewhere': {
     describe: ({ members, says: { markers } }) => ({
-      name: `Another Lockstep has locked ${listTruncated(members)}: ${formatLockHolders(markers)}`,
+      name: `Another Lockstep has locked ${listTruncated(members)}`,
+      details: formatLockHolders(markers),
       cause:
         `Two recoveries at the same time would undo each other, so this Lockstep does not plan or start a run while the other holds an unexpired lock on any member. ` +
         `The other run may change the state shown here at any time.`,

@@ -51,7 +51,8 @@ export const MIXED_VERSIONS_ADVICE: AdviceTable<keyof MixedVersionsParams> = {
           ? `If a member with the newer version (${listTruncated(higher)}) restarts while the nodes table has a lower count, it will wait for the others.`
           : `The cluster database records ${recorded} API extensions, more than any member has, so ${listTruncated(higher)} cannot start either.`;
       return {
-        name: `Version skew: ${formatVersionGroups(groups)}`,
+        name: 'Version skew between members',
+        details: formatVersionGroups(groups),
         cause: joinSentences(
           `The members have different ${pkg.product} versions, and ${pkg.product} starts only when all members have the same API extension count.`,
           count === 0
@@ -68,10 +69,11 @@ export const MIXED_VERSIONS_ADVICE: AdviceTable<keyof MixedVersionsParams> = {
     steps: (finding, context) => draftRecovery(context, finding, SAME_VERSION),
   },
   'same-count-different-version': {
-    describe: ({ members, says: { groups, extensions, differ, namesDiffer } }, pkg) => ({
+    describe: ({ members, says: { groups, differ, namesDiffer } }, pkg) => ({
       name: differ
-        ? `Members run different releases with the same API extension count (${extensions}): ${formatVersionGroups(groups)}`
-        : `Versions are consistent, but ${listTruncated(members)} ${inflect(members.length, 'runs', 'run')} a different build of the same release`,
+        ? 'Members run different releases'
+        : `${listTruncated(members)} ${inflect(members.length, 'runs', 'run')} a different build of the same release`,
+      details: differ ? formatVersionGroups(groups) : undefined,
       cause: joinSentences(
         pkg.comparesExtensionCount
           ? `${pkg.product} compares API extension counts rather than versions, and these builds have the same count, so ${pkg.product} sees no difference.`
@@ -95,8 +97,9 @@ export const MIXED_VERSIONS_ADVICE: AdviceTable<keyof MixedVersionsParams> = {
           const others = behind.length === 0 ? 'the other members' : listTruncated(behind);
           const refreshingCount = refreshing.length;
           return {
-            name:
-              `Incomplete upgrade: ${names} ${inflect(count, 'has', 'have')} ${ahead} and ${inflect(count, 'is', 'are')} waiting for ${others}` +
+            name: 'Incomplete upgrade',
+            details:
+              `${names} ${inflect(count, 'has', 'have')} ${ahead} and ${inflect(count, 'is', 'are')} waiting for ${others}` +
               (refreshingCount === 0
                 ? ''
                 : `; ${listTruncated(refreshing)} may refresh ${inflect(refreshingCount, 'itself', 'themselves')} within ${SELF_REFRESH_S} s`),
@@ -119,7 +122,8 @@ export const MIXED_VERSIONS_ADVICE: AdviceTable<keyof MixedVersionsParams> = {
               ? ''
               : ` and migrate the database from schema ${schemas.from ?? '?'} to ${schemas.to ?? '?'}`;
           return {
-            name: `Track mismatch: ${names} ${inflect(count, 'was', 'were')} moved to ${formatBuild(ahead)}, while ${listTruncated(others)} ${inflect(others.length, 'has', 'have')} ${formatBuild(home)}`,
+            name: `Track mismatch on ${names}`,
+            details: `${inflect(count, 'it was', 'they were')} moved to ${formatBuild(ahead)}, while ${listTruncated(others)} ${inflect(others.length, 'has', 'have')} ${formatBuild(home)}`,
             cause:
               `${names} ${inflect(count, 'is', 'are')} on a different track and waiting until all members have the same ${pkg.product} version. ${inflect(count, 'Its', 'Their')} API hangs until then, but instances keep running. ` +
               `Do not move the other members to that version: that would change their track${migrationNote}, which cannot be undone. ` +
@@ -131,8 +135,9 @@ export const MIXED_VERSIONS_ADVICE: AdviceTable<keyof MixedVersionsParams> = {
           const otherNames = listTruncated(others);
           const otherCount = others.length;
           return {
-            name:
-              `${names} ${inflect(count, 'is', 'are')} waiting for ${otherNames}, which ${inflect(otherCount, 'has', 'have')} the same ${pkg.product} version but ` +
+            name: `${names} ${inflect(count, 'is', 'are')} waiting for ${otherNames} to start`,
+            details:
+              `${otherNames} ${inflect(otherCount, 'has', 'have')} the same ${pkg.product} version but ` +
               (areStopped
                 ? `${inflect(otherCount, 'is', 'are')} stopped`
                 : `${inflect(otherCount, 'fails', 'fail')} to start`),
@@ -178,14 +183,17 @@ export const MIXED_VERSIONS_ADVICE: AdviceTable<keyof MixedVersionsParams> = {
             'apt is still running there, has failed or was interrupted. Until it has finished, no other package can be installed.',
         };
       }
+      const newVersion = version === null ? undefined : `the new version is ${version}`;
       if (isMigrated === true) {
         return {
-          name: `${pkg.product} on ${behind} is older than ${version ?? 'the version'} on ${ahead}`,
+          name: `${pkg.product} on ${behind} is older than on ${ahead}`,
+          details: newVersion,
           cause: `The database already has the newer schema, so ${behind} must be upgraded again. An apt pin can cause such a downgrade.`,
         };
       }
       return {
-        name: `The upgrade of ${pkg.product}${version === null ? '' : ` to ${version}`} has reached ${ahead}, but not ${behind}`,
+        name: `The upgrade of ${pkg.product} has reached ${ahead}, but not ${behind}`,
+        details: newVersion,
         cause: joinSentences(
           describeWaiting(says, pkg),
           unconfigured.length === 0

@@ -20,13 +20,15 @@ export const RESOURCES_ADVICE: AdviceTable<keyof ResourcesParams> = {
       const names = listTruncated(members);
       if (type === 'certificate-update-failed') {
         return {
-          name: `${pkg.product} on ${names} could not update the cluster certificate: ${quoteOutput(said)}`,
+          name: `${pkg.product} on ${names} could not update the cluster certificate`,
+          details: quoteOutput(said),
           cause: `${pkg.product} has an open warning that a certificate update failed. It keeps the old certificate, which will still expire.`,
         };
       }
       const instances = entities.length === 0 ? 'an instance' : listTruncated(entities.map(formatReported));
       return {
-        name: `${pkg.product} could not start ${instances} on ${names}: ${quoteOutput(said)}`,
+        name: `${pkg.product} could not start ${instances} on ${names}`,
+        details: quoteOutput(said),
         cause: `${pkg.product} has an open warning that it failed to start ${instances} automatically when it came online, and it does not try again.`,
       };
     },

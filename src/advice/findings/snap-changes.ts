@@ -13,14 +13,10 @@ export const SNAP_CHANGES_ADVICE: AdviceTable<keyof SnapChangesParams> = {
       const names = listTruncated(members);
       switch (says.of) {
         case 'halted': {
-          const since =
-            says.forMs !== null
-              ? ` for ${formatDuration(says.forMs)}`
-              : says.since === null
-                ? ''
-                : ` since ${says.since}`;
+          const since = says.since === null ? undefined : `since ${says.since}`;
           return {
-            name: `A snap refresh has kept LXD stopped on ${names}${since}`,
+            name: `A snap refresh is keeping LXD stopped on ${names}`,
+            details: says.forMs === null ? since : `${formatDuration(says.forMs)} so far`,
             cause:
               `snapd has stopped LXD on ${names} to copy its data and has not started the new revision yet. The API is down there, but instances keep running. ` +
               `This normally takes a minute, or longer with a large data directory. If the snap change is stuck, LXD stays down until you abort it. ` +
@@ -29,7 +25,8 @@ export const SNAP_CHANGES_ADVICE: AdviceTable<keyof SnapChangesParams> = {
         }
         case 'stuck':
           return {
-            name: `Snap change ${says.change} of LXD on ${names} is stuck after ${formatDuration(says.forMs)}`,
+            name: `A snap change of LXD is stuck on ${names}`,
+            details: `change ${says.change} has been running for ${formatDuration(says.forMs)}`,
             cause:
               `A refresh normally takes minutes, so this one is hung. Possible causes are a stalled download, an unresponsive snap store or an unkillable process. ` +
               `Until it ends, snapd accepts no other change to LXD on ${names} and Lockstep makes no changes.`,
@@ -58,7 +55,7 @@ export const SNAP_CHANGES_ADVICE: AdviceTable<keyof SnapChangesParams> = {
   },
   'refresh-blocked-by-lxd': {
     describe: ({ members }) => ({
-      name: `A snap change on ${listTruncated(members)} cannot finish because LXD is not starting`,
+      name: `A snap change on ${listTruncated(members)} is waiting for LXD to start`,
       cause:
         `snapd cannot finish its change until LXD is ready, and LXD on ${listTruncated(members)} is not becoming ready. ` +
         `The blocked change is only a symptom, and will finish on its own once the members' versions are consistent. ` +
@@ -68,7 +65,8 @@ export const SNAP_CHANGES_ADVICE: AdviceTable<keyof SnapChangesParams> = {
   },
   'refresh-failed': {
     describe: ({ members, says: { change, agoMs } }) => ({
-      name: `The last LXD refresh on ${listTruncated(members)} failed and was reverted (snap change ${change})`,
+      name: `The last LXD refresh on ${listTruncated(members)} failed`,
+      details: `snap change ${change} was reverted`,
       cause:
         `The refresh ended with an error${agoMs === null ? '' : ` ${formatDuration(agoMs)} ago`}, and snapd restored the previous state. ` +
         `It may fail the same way again, so find the cause before you retry.`,

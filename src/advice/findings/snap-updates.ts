@@ -9,7 +9,7 @@ import { buildPart, draftFix, draftManual, type StepDraft, type Subject } from '
 import { formatDowngradeRisk } from '../../procedures/shared/effect-messages.ts';
 import { runOn } from '../../procedures/shared/manual-commands.ts';
 import type { PlannerContext } from '../../procedures/shared/planner-context.ts';
-import { formatBuild, inflect, joinSentences, listTruncated } from '../../text/grammar.ts';
+import { capitalize, formatBuild, inflect, joinSentences, listTruncated } from '../../text/grammar.ts';
 import { formatScheduledTime } from '../../text/time.ts';
 import type { AdviceTable, FindingText } from '../shared/advice-table.ts';
 
@@ -22,7 +22,8 @@ export const SNAP_UPDATES_ADVICE: AdviceTable<keyof SnapUpdatesParams> = {
       if (says.of === 'for-now') {
         const end = `${new Date(says.until).toISOString().slice(0, 16).replace('T', ' ')}Z`;
         return {
-          name: `The hold on LXD refreshes on ${names} expires at ${end}`,
+          name: `The hold on LXD refreshes on ${names} is temporary`,
+          details: `it expires at ${end}`,
           cause:
             `Once the hold expires, snapd may refresh LXD on ${names} at any time, ` +
             `causing version skew until all members have the same version. An indefinite hold lets you choose when to upgrade.`,
@@ -30,7 +31,8 @@ export const SNAP_UPDATES_ADVICE: AdviceTable<keyof SnapUpdatesParams> = {
       }
       if (says.of === 'downgraded') {
         return {
-          name: formatDowngradeRisk(members, says.at),
+          name: 'No snap hold protects the LXD downgrade',
+          details: formatDowngradeRisk(members, says.at),
           cause:
             `LXD was downgraded, but its automatic refreshes are not held on ${names}. ` +
             `If the channel still has a newer revision, snapd will install it there, and the API can be down until all members have it.`,
@@ -38,7 +40,8 @@ export const SNAP_UPDATES_ADVICE: AdviceTable<keyof SnapUpdatesParams> = {
       }
       const count = members.length;
       return {
-        name: `LXD refreshes are not held on ${names}: snapd may update LXD at any time`,
+        name: `LXD refreshes are not held on ${names}`,
+        details: 'snapd may update LXD at any time',
         cause: joinSentences(
           `Automatic refreshes of the LXD snap are not held on ${names}.`,
           `${inflect(count, 'That member can be refreshed at any time', 'Each member can be refreshed at a different time')}, causing version skew until all members have the same version.`,
@@ -62,7 +65,8 @@ export const SNAP_UPDATES_ADVICE: AdviceTable<keyof SnapUpdatesParams> = {
   },
   'channel-differs': {
     describe: ({ members, says: { channel, home } }) => ({
-      name: `Channel mismatch: ${listTruncated(members)} ${inflect(members.length, 'tracks', 'track')} ${channel}, the others track ${home}`,
+      name: `Channel mismatch on ${listTruncated(members)}`,
+      details: `${inflect(members.length, 'it tracks', 'they track')} ${channel}, the others track ${home}`,
       cause:
         `The next refresh will move ${listTruncated(members)} to another track with a different database schema, which cannot be rolled back. ` +
         `${inflect(members.length, 'It', 'They')} will then wait for members that cannot follow. ` +
@@ -72,7 +76,8 @@ export const SNAP_UPDATES_ADVICE: AdviceTable<keyof SnapUpdatesParams> = {
   },
   'channel-mismatch': {
     describe: ({ members, says: { channel, release } }) => ({
-      name: `${listTruncated(members)} ${inflect(members.length, 'runs', 'run')} LXD ${release} but ${inflect(members.length, 'tracks', 'track')} ${channel}`,
+      name: `The snap channel on ${listTruncated(members)} is for another LXD series`,
+      details: `${inflect(members.length, 'it runs', 'they run')} LXD ${release} but ${inflect(members.length, 'tracks', 'track')} ${channel}`,
       cause:
         `The installed LXD is not from the tracked channel, so the next snap refresh will replace it with a release from another series. ` +
         `An older series cannot open the database, and a newer one cannot be rolled back.`,
@@ -81,18 +86,19 @@ export const SNAP_UPDATES_ADVICE: AdviceTable<keyof SnapUpdatesParams> = {
   },
   'store-closed': {
     describe: ({ members, says: { opensAt, isOverdue } }) => {
-      const blockedTitle = `Snap store access is blocked on ${listTruncated(members)}`;
+      const name = `Snap store access is blocked on ${listTruncated(members)}`;
       const effect =
         'While store.access is set to offline, snapd does not refresh any snap on the host, and LXD cannot refresh itself.';
       if (opensAt === null) {
         return {
-          name: blockedTitle,
+          name,
           cause: `${effect} No Lockstep timer will unblock it: access was blocked either deliberately or by an interrupted upgrade run with Lockstep 0.1.1.`,
         };
       }
       const time = `${new Date(opensAt).toISOString().slice(11, 16)} UTC`;
       return {
-        name: isOverdue ? `${blockedTitle} and should have been unblocked at ${time}` : `${blockedTitle} until ${time}`,
+        name,
+        details: isOverdue ? `it should have been unblocked at ${time}` : `the block ends at ${time}`,
         cause: `${effect} An upgrade blocked access, and lockstep-store.timer ${isOverdue ? 'has failed to unblock it' : 'will unblock it, even after a reboot'}.`,
       };
     },
@@ -140,7 +146,8 @@ function formatUpdateNotice(params: UpdateParams): FindingText {
         : 'schema unchanged';
   const countNote = counted === null ? '' : `, ${counted.extensions} API extensions`;
   return {
-    name: `${updateName} is available in ${formatUpdateChannel(params)}: ${schemaNote}`,
+    name: `${updateName} is available in ${formatUpdateChannel(params)}`,
+    details: schemaNote,
     cause: joinSentences(
       `The update is revision ${revision}${countNote}; ${formatInstalledBuilds(params)}.`,
       ...formatHolds(params),
@@ -188,10 +195,10 @@ function formatHolds({ direction, behind }: UpdateParams): readonly string[] {
 function formatUpdateWarning(params: UpdateParams): FindingText {
   const { release, revision, counted } = params;
   const count = counted === null ? 'API extension count unknown' : `${counted.extensions} API extensions`;
-  const build = `${release === null ? 'an unrecognized build' : `LXD ${release}`} (revision ${revision}, ${count})`;
-  const [first = '', ...rest] = formatUpdateChannel(params);
+  const build = release === null ? 'an unrecognized build' : `LXD ${release}`;
   return {
-    name: `${first.toUpperCase()}${rest.join('')} offers ${build}; ${formatInstalledBuilds(params)}`,
+    name: `${capitalize(formatUpdateChannel(params))} offers ${build}`,
+    details: `revision ${revision}, ${count}; ${formatInstalledBuilds(params)}`,
     cause: joinSentences(
       formatUpdateEffect(params),
       ...formatHolds(params),

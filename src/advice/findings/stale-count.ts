@@ -21,7 +21,8 @@ export const STALE_COUNT_ADVICE: AdviceTable<keyof StaleCountParams> = {
       const recordedCounts = formatCounts(recorded);
       if (isBesides) {
         return {
-          name: `Version skew (secondary issue): the members have ${extensions} API extensions, but the database records ${recordedCounts}`,
+          name: 'Version skew behind another startup failure',
+          details: `the members have ${extensions} API extensions, but the database records ${recordedCounts}`,
           cause:
             `All members were downgraded to an LXD with fewer API extensions, but the cluster database still records the higher count. ` +
             `This is not why LXD is failing now: its log shows a different cause. ` +
@@ -29,7 +30,8 @@ export const STALE_COUNT_ADVICE: AdviceTable<keyof StaleCountParams> = {
         };
       }
       return {
-        name: `Version skew after a downgrade: all members run ${formatBuild(runs)}, but the database expects ${recordedCounts}`,
+        name: 'Version skew after a downgrade',
+        details: `all members run ${formatBuild(runs)}, but the database expects ${recordedCounts}`,
         cause:
           `LXD exits at every start, so restarting it does not help. ` +
           `At startup, each member finds ${inflect(rows, 'a row', 'rows')} with ${recordedCounts} API extensions in the nodes table, considers itself outdated, rolls back the update of its own row and exits. ` +
@@ -45,7 +47,8 @@ export const STALE_COUNT_ADVICE: AdviceTable<keyof StaleCountParams> = {
   },
   'stale-counter-while-serving': {
     describe: ({ members, says: { serving, extensions, recorded, rows } }) => ({
-      name: `Version skew: ${listTruncated(serving)} ${inflect(serving.length, 'is', 'are')} online with ${extensions} API extensions, but the database records ${formatCounts(recorded)} for other members`,
+      name: `Version skew keeps ${listTruncated(members)} from starting`,
+      details: `${listTruncated(serving)} ${inflect(serving.length, 'is', 'are')} online with ${extensions} API extensions, but the database records ${formatCounts(recorded)} for other members`,
       cause:
         `All members have the same LXD version, but ${inflect(rows, 'one row in the nodes table records', `${rows} rows in the nodes table record`)} a higher API extension count. ` +
         `${listTruncated(members)} cannot start: ${inflect(members.length, 'it', 'each')} finds the higher count, considers itself outdated and exits. ` +
@@ -59,7 +62,8 @@ export const STALE_COUNT_ADVICE: AdviceTable<keyof StaleCountParams> = {
     describe: ({ members, says }) => {
       if (says.of === 'some') {
         return {
-          name: `Version skew: ${listTruncated(members)} ${inflect(members.length, 'is', 'are')} waiting until all members have the same LXD version`,
+          name: `Version skew keeps ${listTruncated(members)} waiting`,
+          details: 'the members do not all have the same LXD version',
           cause:
             `Since LXD 5.21.4 and 6.4, a member whose version differs from the others waits and rechecks every minute instead of failing. ` +
             `It comes online automatically once all members have the same version. Changing the database is not needed and would not help.`,
@@ -67,7 +71,8 @@ export const STALE_COUNT_ADVICE: AdviceTable<keyof StaleCountParams> = {
       }
       const { runs, recorded } = says;
       return {
-        name: `Temporary version skew: all members run ${formatBuild(runs)}, which corrects the recorded count of ${formatCounts(recorded)} itself`,
+        name: 'Temporary version skew',
+        details: `all members run ${formatBuild(runs)}, which corrects the recorded count of ${formatCounts(recorded)} itself`,
         cause:
           `The cluster database records more API extensions than the installed LXD has, but this version tolerates that: each member updates its own row at startup and waits for the others. ` +
           `All members come online within a minute after the last one has started. ` +
@@ -84,7 +89,8 @@ export const STALE_COUNT_ADVICE: AdviceTable<keyof StaleCountParams> = {
       const names = listTruncated(members);
       const outcome = isFatal ? 'considers itself outdated and exits' : 'waits for the unreachable member';
       return {
-        name: `Version skew: ${names} ${inflect(members.length, 'is', 'are')} unreachable and recorded with ${formatCounts(recorded)} API extensions, but all reachable members have ${extensions}`,
+        name: `Version skew with unreachable ${inflect(members.length, 'member', 'members')} ${names}`,
+        details: `${inflect(members.length, 'it is', 'they are')} recorded with ${formatCounts(recorded)} API extensions, but all reachable members have ${extensions}`,
         cause: joinSentences(
           `At startup, ${pkg.product} compares its version with every row in the nodes table, including the row of a dead member.`,
           held.length > 0

@@ -22,17 +22,19 @@ export const START_FAILURES_ADVICE: AdviceTable<keyof StartFailuresParams> = {
   'crash-loop-other-cause': {
     describe: ({ members, says: { line } }, pkg) => {
       const names = listTruncated(members);
-      const headline = `${pkg.product} is crash-looping on ${names}`;
+      const name = `${pkg.product} is crash-looping on ${names}`;
       if (line === null) {
         return {
-          name: `${headline}, cause unknown`,
+          name,
+          details: 'cause unknown',
           cause:
             `${pkg.product} keeps restarting on ${names}, and Lockstep found no log line that explains why. ` +
             `Lockstep does not offer a recovery without a confirmed cause.`,
         };
       }
       return {
-        name: `${headline}: ${quoteOutput(line.said)}`,
+        name,
+        details: quoteOutput(line.said),
         cause: joinSentences(
           `${pkg.product} fails to start on ${names}: ${explainStartupError(line, pkg, members.length)}.`,
           formatCircumstances(members[0] ?? '', line),
@@ -62,10 +64,12 @@ function formatDamagedDatabase(
   pkg: Packaging,
 ): FindingText {
   const names = listTruncated(members);
-  const name = `${pkg.product} cannot open its database files on ${names}${said === null ? '' : `: ${quoteOutput(said)}`}`;
+  const name = `${pkg.product} cannot open its database files on ${names}`;
+  const details = said === null ? undefined : quoteOutput(said);
   if (majority.length === 0) {
     return {
       name,
+      details,
       cause:
         `The database engine on ${names} cannot start from the files on disk, so ${pkg.product} fails before it compares versions. ` +
         `Possible causes are corrupt files, a failing disk or a port that is already in use. ` +
@@ -75,6 +79,7 @@ function formatDamagedDatabase(
   }
   return {
     name,
+    details,
     cause:
       `The database files on ${names} are damaged, but ${listTruncated(majority)} ${inflect(majority.length, 'is', 'are')} online with a quorum and a complete copy, so nothing is lost. ` +
       (isFirstNode
@@ -110,7 +115,8 @@ function formatFailingRelease({
   const target = previous?.release ?? 'the previous release';
   const isMigrated = previous?.canOpenDatabase === false;
   return {
-    name: `LXD ${release === null ? '' : `${release} `}fails to start on ${everywhere} since the refresh: ${quoteOutput(said)}`,
+    name: `LXD ${release === null ? '' : `${release} `}fails to start on ${listTruncated(members)} since the refresh`,
+    details: quoteOutput(said),
     cause: joinSentences(
       `The same error appeared on ${everywhere} after a refresh, so the cause is the new release rather than one host.`,
       isMigrated

@@ -34,7 +34,8 @@ export function formatUnavailable(
           ? ' The failure is on every member, so the definition or the service behind it is at fault.'
           : '');
   return {
-    name: `${subject} ${inflect(count, 'is', 'are')} unavailable on ${names}${said === null ? '' : `: ${quoteOutput(said)}`}`,
+    name: `${subject} ${inflect(count, 'is', 'are')} unavailable on ${names}`,
+    details: said === null ? undefined : quoteOutput(said),
     cause: joinSentences(
       `${pkg.product} is online on ${names}, but no instance that uses ${them} can start there.`,
       users === undefined ? null : `That affects ${formatPoolUsers(users)}.`,

@@ -65,9 +65,7 @@ describe('members on different revisions', () => {
     );
     expect(result.incidents).toEqual([]);
     expect(result.warnings).toHaveLength(1);
-    expect(result.warnings[0]).toContain(
-      'same API extension count (340): m1 and m3 have 5.0.4 (340 API extensions), m2 has 5.0.5',
-    );
+    expect(result.warnings[0]).toContain('different releases: m1 and m3 have 5.0.4 (340 API extensions), m2 has 5.0.5');
   });
 
   test('cause a warning for releases with different API extension counts while all members are still online', async () => {
@@ -78,7 +76,7 @@ describe('members on different revisions', () => {
     expect(result.incidents).toEqual([]);
     expect(result.warnings).toHaveLength(1);
     expect(result.warnings[0]).toMatch(
-      /^prod \(early warning\): Version skew: .* m3 has 5\.0\.1 \(313 API extensions\), still running a build with 318 API extensions\. /,
+      /^prod \(early warning\): Version skew between members: .* m3 has 5\.0\.1 \(313 API extensions\), still running a build with 318 API extensions\. /,
     );
     expect(result.warnings[0]).toContain('will differ once m3 restarts');
     // The warning suggests a manual refresh, because a recovery is refused while a daemon started before its binary was

@@ -145,7 +145,7 @@ testFaults('public reports', [
     'canonical/lxd#6437: one member finds no leader for hours',
     silentM2(NO_LEADER_FOR_HOURS),
     ['warning member-unresponsive m2'],
-    /although the cluster has one.*kill -9/s,
+    /cannot find the database leader.*m1 and m3 can reach it.*kill -9/s,
   ],
   [
     'canonical/dqlite#323: two voters of four members are stopped',
@@ -206,7 +206,7 @@ testFaults('public reports', [
       facts: { unit: null, changes: [{ ...REFRESH, status: 'Doing', begun: NOW - 12 * HOUR_S * 1000 }] },
     }),
     ['warning refresh-in-progress m2'],
-    /for 12 h/,
+    /12 h so far/,
   ],
   [
     'canonical/lxd#6913: a refresh breaks all members',
@@ -245,7 +245,7 @@ testFaults('public reports', [
       ]),
     ),
     ['warning daemon-down m2'],
-    /stuck for 2 h/,
+    /stuck on m2: 2 h so far/,
   ],
   [
     'canonical/lxd#16815: an online member cannot bind its DNS server',

@@ -200,7 +200,7 @@ test('reports the cause of a failed upgrade on the last member instead of sugges
     source: 'live',
   });
   expect(kinds.slice(0, 2)).toEqual(['critical crash-loop-other-cause m1', 'critical upgrade-waiting m2,m3']);
-  expect(titles[1]).toMatch(/^m2 and m3 are waiting for m1, .* fails to start/);
+  expect(titles[1]).toMatch(/^m2 and m3 are waiting for m1 to start: .* fails to start/);
   expect(all).not.toContain('Finish the upgrade');
 });
 
@@ -218,7 +218,7 @@ describe('members on the wrong snap track', () => {
       databaseSchema: 73,
       source: 'live',
     });
-    expect(titles[0]).toMatch(/^Track mismatch: m1 .* 6\.6 .* m2 and m3 have 5\.21\.5/);
+    expect(titles[0]).toMatch(/^Track mismatch on m1: .* 6\.6 .* m2 and m3 have 5\.21\.5/);
     expect(planned).toBe('align-revision');
     const refreshSteps = recoveryPlan.stages
       .flatMap(({ steps }) => steps)
@@ -373,7 +373,7 @@ describe('cross-checks between facts', () => {
       members: threeMemberSpecs({}, { m2: { daemon: 'stopped', facts: { changes } } }),
     });
     expect(kinds).toEqual(['warning refresh-in-progress m2']);
-    expect(titles[0]).toMatch(/refresh .* stopped on m2 since today at 06:40 CEST/);
+    expect(titles[0]).toMatch(/refresh .* stopped on m2: since today at 06:40 CEST/);
     expect(ways[0]).toMatch(/snap changes lxd.*snap abort 311/);
     expect(all).not.toMatch(/deliberately|will not start on its own/);
   });
@@ -406,7 +406,7 @@ describe('duration of a start', () => {
     const { titles, all } = diagnoseAndPlan({
       members: threeMemberSpecs({}, { m3: { daemon: 'waiting', facts: { log } } }),
     });
-    expect(titles[0]).toMatch(/m3 .* stuck for 1 d 2 h.*“Initializing storage pools”/);
+    expect(titles[0]).toMatch(/stuck on m3: 1 d 2 h.*“Initializing storage pools”/);
     expect(all).not.toMatch(/just started|in a minute/);
   });
 

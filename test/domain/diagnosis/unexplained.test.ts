@@ -62,14 +62,14 @@ describe('member that is down without an explanation', () => {
     );
     expect(titles({ members })).toEqual([
       expect.stringContaining('warning probe-incomplete: m2 fails with "version is behind"'),
-      expect.stringMatching(/^warning crash-loop-other-cause: .* on m3, cause unknown/),
+      expect.stringMatching(/^warning crash-loop-other-cause: .* on m3: cause unknown/),
     ]);
     const both = threeMemberSpecs(
       { daemon: 'crash-looping', facts: { log: [] } },
       { m1: { daemon: 'serving', facts: {} } },
     );
     expect(titles({ members: both })).toEqual([
-      expect.stringMatching(/^warning crash-loop-other-cause: .* on m2 and m3, cause unknown/),
+      expect.stringMatching(/^warning crash-loop-other-cause: .* on m2 and m3: cause unknown/),
     ]);
   });
 

@@ -56,7 +56,7 @@ describe('a newer release in the channel', () => {
       members: ['m1', 'm2', 'm3'],
     });
     expect(finding.title).toMatch(
-      /5\.21\/stable offers LXD 5\.21\.4 \(revision 38767, 433 .*m1, m2 and m3 have 5\.21\.3 \(402 /,
+      /5\.21\/stable offers LXD 5\.21\.4: revision 38767, 433 .*m1, m2 and m3 have 5\.21\.3 \(402 /,
     );
     expect(finding.cause).toMatch(/more API extensions.* will wait.* Instances keep running/);
     expect(finding.cause).toMatch(/not held on m1, m2 and m3.* different time on each member.* version skew/);
@@ -121,7 +121,7 @@ describe('a newer release in the channel', () => {
       members: threeMemberSpecs(unheld('5.21.3')),
       results: [['m1', '5.21.9-0000000', '41000']],
     });
-    expect(finding.title).toContain('LXD 5.21.9 (revision 41000, API extension count unknown)');
+    expect(finding.title).toContain('LXD 5.21.9: revision 41000, API extension count unknown;');
     expect(finding.cause).toMatch(/count is unknown, so assume that it differs/);
     expect(finding.next).toMatch(/upgrade all members together: hold prod$/);
   });

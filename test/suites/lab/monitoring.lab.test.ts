@@ -117,7 +117,7 @@ describe('Incus', () => {
   });
 
   test('a daemon that is killed twice is reported, although it is online again', async () => {
-    await expectCrashesReported(/Incus on m3 has crashed 2 times.*status=9\/KILL/);
+    await expectCrashesReported(/Incus on m3 has crashed: 2 times.*status=9\/KILL/);
   });
 
   test('segmentation faults are counted despite their long stack dumps, and no bystander is blamed', async () => {
@@ -131,7 +131,7 @@ describe('Incus', () => {
     await startMonitoring();
     await expect
       .poll(readAlerts, WAIT)
-      .toContainEqual(expect.stringMatching(/^(?!.*crashes in).*m2 has crashed 4 times.*“SIGSEGV: segmentation/));
+      .toContainEqual(expect.stringMatching(/^(?!.*crashes in).*m2 has crashed: 4 times.*“SIGSEGV: segmentation/));
   });
 
   test("with Lockstep's own disk full, an outage is reported, and its incident opens once there is room", async () => {
@@ -160,7 +160,7 @@ describe('the snap', () => {
   useLab('snap');
 
   test('a daemon that is killed twice is reported, although it is online again', async () => {
-    await expectCrashesReported(/LXD on m3 has crashed 2 times.*return code 137/);
+    await expectCrashesReported(/LXD on m3 has crashed: 2 times.*return code 137/);
   });
 
   test("a MicroCloud snap that has slipped is reported, and hold and unhold cover MicroCloud's snaps", async () => {

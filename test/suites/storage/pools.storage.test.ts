@@ -195,7 +195,7 @@ describe.each(['incus', 'lxd'] as const)('%s', (packaging) => {
     await fillThinPool('thin', 'vg-thin', 110);
     await writeUntilAborted('thin');
     const { problems, remediation } = await m1.explain();
-    expect(problems).toEqual([saying(/^critical space-low: Storage pool thin is full on m1, so thin cannot write/)]);
+    expect(problems).toEqual([saying(/^critical space-low: Storage pool thin is full on m1: thin cannot write/)]);
     await m1.record('thin-full');
     expect(remediation[0].instructions).toContain('vgextend');
     await m1.sh('vgextend vg-thin /dev/mapper/spare5');
@@ -216,7 +216,9 @@ describe.each(['incus', 'lxd'] as const)('%s', (packaging) => {
     const readUse = `dmsetup status ${device} | awk '{ split($5, n, "/"); print int(100 * n[1] / n[2]) }'`;
     await m1.sh(`i=100; while [ $(${readUse}) -lt 91 ]; do
       for _ in $(seq 40); do dmsetup message ${device} 0 "create_thin $((i += 1))"; done; done`);
-    expect((await m1.explain()).problems).toEqual([saying(/^warning space-low: The metadata of .* thin is 9\d% full/)]);
+    expect((await m1.explain()).problems).toEqual([
+      saying(/^warning space-low: The metadata of .* thin is filling up on m1: 9\d% in use/),
+    ]);
     await m1.record('thin-metadata-low');
 
     await m1.sh(`i=100000; while dmsetup message ${device} 0 "create_thin $((i += 1))"; do :; done`);

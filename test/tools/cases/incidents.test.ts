@@ -97,7 +97,7 @@ const ANSWERS: Readonly<Record<string, Answer>> = {
   'incus1449-crashes-and-comes-back': {
     findings: ['warning daemon-crashed m2'],
     says: [
-      /Incus on m2 has crashed 3 times in 25 min: “panic: concurrent write/,
+      /Incus on m2 has crashed: 3 times in 25 min, with “panic: concurrent write/,
       /4 min ago/,
       /restart repairs nothing/,
     ],

@@ -178,7 +178,7 @@ async function entrySamples(stage: Stage, sequence: number): Promise<readonly Ca
   const text = 'm3 is down. It does not respond over SSH, and has sent no heartbeat for 2 min.';
   const alert = { ...entry, kind: 'watch-said', run: null, text, says: [{ code: 'trouble' }] };
   const card = {
-    headline: 'prod: Space is running out on m2 for storage pool local (90 GiB of 1000 GiB free)',
+    headline: 'prod: Space is running out on m2 for storage pool local: 90 GiB of 1000 GiB free',
     cause: 'Less than a tenth is free, and db2 and web2 cannot write once it is full.',
     step: 'Free up space',
     command: 'explain prod',

@@ -27,7 +27,7 @@ describe('nodes table row of an unreachable member', () => {
     expect(finding).toMatchObject({
       severity: 'critical',
       members: ['m3'],
-      title: expect.stringMatching(/m3 is unreachable .* 318 .* 313$/),
+      title: expect.stringMatching(/unreachable member m3: .* 318 .* 313$/),
       next: expect.stringMatching(
         /^Bring m3 back\. Only if m3 is gone for good: recover prod --strategy unblock-dead-row$/,
       ),
@@ -86,7 +86,7 @@ describe('nodes table row of an unreachable member', () => {
       { m2: UNREACHABLE_MEMBER, m3: UNREACHABLE_MEMBER },
     );
     const finding = requireSingleFinding({ members, rows: { m1: 313, m2: 306, m3: 318 } }, 'dead-row-blocks');
-    expect(finding.title).toMatch(/m2 and m3 are unreachable .* 306 and 318 .* 313$/);
+    expect(finding.title).toMatch(/unreachable members m2 and m3: .* 306 and 318 .* 313$/);
     expect(finding.cause).toContain('only if m2 and m3 will never return');
     expect(finding.cause).toMatch(/keeps m1 from .*: it .* exits\./);
     expect(finding.next).toMatch(/^Bring m2 and m3 back.*: status prod$/);

@@ -142,7 +142,7 @@ testFaults('a member that is cut off', [
     'by a lost address',
     silentM2({ facts: { ...NO_DATABASE, connectivity: { ownAddress: 'missing', peers: [] } } }),
     ['warning address-missing m2'],
-    /no longer has its cluster address 10\.0\.0\.2:8443/,
+    /no longer has its cluster address: 10\.0\.0\.2:8443/,
   ],
   [
     'not by an address that NAT translates',
@@ -153,7 +153,7 @@ testFaults('a member that is cut off', [
     'by nothing visible',
     onM2({ facts: NO_DATABASE }),
     ['warning member-unresponsive m2'],
-    /database connection does not respond/,
+    /database connection on m2 does not respond/,
   ],
 ]);
 
@@ -183,7 +183,7 @@ testFaults('a daemon that neither serves nor starts', [
     'stopping',
     silentM2({ facts: { ...NO_ANSWER, unit: { ...ACTIVE, activeState: 'deactivating', stateAgeMs: 30_000 } } }),
     ['warning daemon-stopping m2'],
-    /^(?!.*kill).*for 30 s/s,
+    /^(?!.*kill).*30 s so far/s,
   ],
   [
     'stopping for hours, as logged',
@@ -195,7 +195,7 @@ testFaults('a daemon that neither serves nor starts', [
       },
     }),
     ['warning daemon-stopping m2'],
-    /for 2 h.*kill -9/s,
+    /2 h so far.*kill -9/s,
   ],
   [
     'shutting down after a reload',
@@ -263,19 +263,19 @@ testFaults('certificates', [
     '30 days are left',
     { members: threeMemberSpecs(validFor(30)) },
     ['warning certificate-expiring m1,m2,m3'],
-    /cluster certificate expires in 30 d \(2026-12-23\).*: renew-certificate prod/s,
+    /cluster certificate expires on 2026-12-23: 30 d left.*: renew-certificate prod/s,
   ],
   [
     'a server certificate is due',
     onM2(validFor(900, 3)),
     ['warning certificate-expiring m2'],
-    /server certificate of m2 expires in 3 d/,
+    /server certificate of m2 expires on 2026-11-26: 3 d left/,
   ],
   [
     'the cluster certificate has expired',
     { members: threeMemberSpecs(validFor(-2)) },
     ['critical certificate-expired m1,m2,m3'],
-    /^(?!.*update-certificate).*expired 2 d ago/s,
+    /^(?!.*update-certificate).*expired: 2 d ago/s,
   ],
 ]);
 

@@ -92,7 +92,7 @@ describe('disk space', () => {
       disks([50 * MIB, 100 * MIB], [MIB, 20 * MIB + 5]),
       'disk-low',
     );
-    expect(findingTitle).toContain('m1 (100 MiB free) and m2 (20 MiB free)');
+    expect(findingTitle).toContain('100 MiB free on m1 and 20 MiB free on m2');
     expect(evidence.map(({ text }) => text)).toEqual([
       'database 50 MiB, free 100 MiB, required 150 MiB',
       'database 1 MiB, free 20 MiB, required 64 MiB',
@@ -143,7 +143,8 @@ describe('cluster healing', () => {
     const members = threeMemberSpecs({}, { m2: { facts: healing(45) }, m3: { daemon: 'stopped' } });
     expect(requireSingleFinding({ members }, 'healing-on')).toMatchObject({
       members: ['m3'],
-      title: expect.stringContaining('(45 s) while m3 '),
+      title: expect.stringContaining('while m3 '),
+      cause: expect.stringContaining('after 45 s'),
       evidence: [{ member: 'm2', source: 'api', text: 'cluster.healing_threshold 45' }],
     });
     const two = threeMemberSpecs({ daemon: 'stopped' }, { m1: { daemon: 'serving', facts: healing(45) } });

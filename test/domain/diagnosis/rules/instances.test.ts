@@ -290,7 +290,7 @@ describe('an instance that a run has stopped', () => {
 test('counts all of 10,000 second copies, and lists commands for the first', () => {
   const names = Array.from({ length: 10_000 }, (_, index) => `c${index}`);
   const { findings, remediation } = diagnoseState({ running: { m1: names, m3: names }, recorded: { m1: names } });
-  expect(findings[0].title).toBe('10000 instances run on more than one member: m1 and m3');
+  expect(findings[0].title).toBe('Multiple instances run on more than one member: 10000 instances, on m1 and m3');
   expect(remediation[0].commands).toHaveLength(50 + 1);
   expect(remediation[0].byHand[0].text).toMatch(/^Kill c0, c1, .*, c48 and c49 on m3,/);
 });

@@ -248,7 +248,7 @@ describe('raft node list', () => {
     });
     expect(findLeftoverNode(two)).toMatchObject({
       severity: 'critical',
-      title: expect.stringContaining('2 raft nodes'),
+      title: expect.stringContaining('raft nodes of removed members: 10.0.0.9:8443 and 10.0.0.10'),
     });
   });
 

@@ -96,7 +96,10 @@ describe('daemon that differs from the installed binary', () => {
       { members: threeMemberSpecs({}, { m2: { runs: '5.0.1' } }), rows: { m2: 313 } },
       'running-differs-from-installed',
     );
-    expect(one).toMatchObject({ severity: 'warning', title: expect.stringContaining('on m2 differs') });
+    expect(one).toMatchObject({
+      severity: 'warning',
+      title: expect.stringContaining('on m2 is not the installed one'),
+    });
     expect(one.cause).toMatch(/next restart of m2 .*different API extension count.*version skew/);
     expect(one.evidence.map(({ source }) => source)).toEqual(['api', 'binary']);
     const partly = threeMemberSpecs({ build: '5.0.5' }, { m2: { runs: '5.0.4' }, m3: { runs: '5.0.2' } });
@@ -105,7 +108,7 @@ describe('daemon that differs from the installed binary', () => {
     ).toContain('different API extension count');
     const two = threeMemberSpecs({ build: '5.0.5' }, { m2: { runs: '5.0.4' }, m3: { runs: '5.0.4' } });
     const same = requireSingleFinding({ members: two }, 'running-differs-from-installed');
-    expect(same.title).toContain('on m2 and m3 differs');
+    expect(same.title).toContain('on m2 and m3 is not the installed one');
     expect(same.cause).toMatch(/next restart of m2 and m3 .*installed version\..*no impact/);
   });
 

@@ -73,18 +73,18 @@ describe('mixed-binaries', () => {
       'mixed-binaries',
     );
     expect(four.title).toBe(
-      'Version skew: m1 has 5.0.0 (306 API extensions), m2 has 5.0.1 (313 API extensions), m3 has 5.0.2 (318 API extensions), m4 has 5.0.4 (340 API extensions)',
+      'Version skew between members: m1 has 5.0.0 (306 API extensions), m2 has 5.0.1 (313 API extensions), m3 has 5.0.2 (318 API extensions), m4 has 5.0.4 (340 API extensions)',
     );
     const five = [{ build: '5.21.2' }, ...builds.map((one) => ({ build: one }))] as const;
     expect(requireSingleFinding({ members: buildMembers(...five) }, 'mixed-binaries').title).toBe(
-      'Version skew: m2 has 5.0.0 (306 API extensions), m3 has 5.0.1 (313 API extensions), m4 has 5.0.2 (318 API extensions), m5 has 5.0.4 (340 API extensions) and others',
+      'Version skew between members: m2 has 5.0.0 (306 API extensions), m3 has 5.0.1 (313 API extensions), m4 has 5.0.2 (318 API extensions), m5 has 5.0.4 (340 API extensions) and others',
     );
   });
 
   test('lists a member that still runs its previous build separately', () => {
     const members = buildMembers({}, {}, { runs: '5.0.1' });
     expect(requireSingleFinding({ members, rows: { m3: 313 } }, 'mixed-binaries').title).toBe(
-      'Version skew: m3 has 5.0.2 (318 API extensions), still running a build with 313 API extensions, m1 and m2 have 5.0.2 (318 API extensions)',
+      'Version skew between members: m3 has 5.0.2 (318 API extensions), still running a build with 313 API extensions, m1 and m2 have 5.0.2 (318 API extensions)',
     );
   });
 

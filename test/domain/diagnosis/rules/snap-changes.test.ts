@@ -32,7 +32,7 @@ describe('snapd change in progress', () => {
       withFacts({ changes: [buildChange('Doing', { begun: NOW - 13 * HOUR })] }),
       'refresh-in-progress',
     );
-    expect(old.title).toMatch(/change 12 .* m2 is stuck after 13 h/);
+    expect(old.title).toMatch(/stuck on m2: change 12 .* 13 h/);
     expect(old.next).toContain('sudo snap abort 12');
   });
 
@@ -43,7 +43,7 @@ describe('snapd change in progress', () => {
 
   test('reports how long a refresh has kept LXD stopped', () => {
     const spec = withFacts({ changes: [buildChange('Doing', { begun: NOW - 13 * HOUR })] }, 'stopped');
-    expect(requireSingleFinding(spec, 'refresh-in-progress').title).toContain('stopped on m2 for 13 h');
+    expect(requireSingleFinding(spec, 'refresh-in-progress').title).toContain('stopped on m2: 13 h so far');
   });
 
   test('reports a change that waits for a reboot without blocking recovery', () => {
@@ -64,7 +64,7 @@ describe('failed refresh', () => {
   test("is reported with snapd's error if it left a member on an older version", () => {
     const members = threeMemberSpecs({}, { m2: { build: '5.0.1', facts: { changes } } });
     const finding = requireSingleFinding({ members }, 'refresh-failed');
-    expect(finding.title).toMatch(/m2 failed .*change 12/);
+    expect(finding.title).toMatch(/m2 failed: .*change 12/);
     expect(finding.cause).toContain('2 h ago');
     expect(finding.evidence.map(({ text }) => text)).toContain('cannot run hook "configure"');
   });

@@ -16,7 +16,7 @@ function tracking(build, channel) {
 }
 
 test.each([
-  [NOW + 600_000, 'info', 'until 04:50 UTC'],
+  [NOW + 600_000, 'info', 'the block ends at 04:50 UTC'],
   [NOW - 600_000, 'warning', 'should have been unblocked at 04:30 UTC'],
   [null, 'info', 'blocked on m2'],
 ])('reports blocked snap store access with the unblock time %s', (opensAt, severity, expected) => {

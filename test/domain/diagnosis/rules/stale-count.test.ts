@@ -216,9 +216,9 @@ describe('self-healing-version', () => {
   test("reports one or several members that wait for the other members' builds", () => {
     const title = (spec: ObservationSpec): string => requireSingleFinding(spec, 'self-healing-version').title;
     const one = threeMemberSpecs({ build: '5.21.5' }, { m3: FIXED });
-    expect(title({ members: one })).toContain(': m3 is waiting');
+    expect(title({ members: one })).toContain('keeps m3 waiting');
     const two = threeMemberSpecs(FIXED, { m1: { build: '5.21.5', daemon: 'serving' } });
-    expect(title({ members: two })).toContain(': m2 and m3 are waiting');
+    expect(title({ members: two })).toContain('keeps m2 and m3 waiting');
   });
 
   test.each<readonly [string, ObservationSpec]>([
