@@ -33,8 +33,9 @@ export const ACCESS_ADVICE: AdviceTable<keyof AccessParams> = {
         group.length === 0 ? [] : [`${listTruncated(group)} ${inflect(group.length, 'is', 'are')} ${state}`];
       return {
         name: isEverybody
-          ? `No member is reachable over SSH (${names})`
+          ? 'No member is reachable over SSH'
           : [...describe(down, 'down'), ...describe(others, 'unreachable over SSH')].join(', and '),
+        details: isEverybody ? `Lockstep tried ${names}` : undefined,
         cause: joinSentences(
           formatSilence({ members, says }),
           down.length === 0
@@ -101,7 +102,8 @@ export const ACCESS_ADVICE: AdviceTable<keyof AccessParams> = {
           };
         case 'known-hosts-unreadable':
           return {
-            name: `Cannot read known_hosts, so the host key of ${names} was rejected`,
+            name: 'Lockstep cannot read known_hosts',
+            details: `the host key of ${names} was rejected`,
             cause:
               `Lockstep cannot verify host keys without the known_hosts file, and it never logs in to an unverified host. ` +
               `The problem is on the Lockstep host, not on the members.`,
@@ -178,7 +180,8 @@ export const ACCESS_ADVICE: AdviceTable<keyof AccessParams> = {
         };
       }
       return {
-        name: `${name}, and can overload ${pkg.product}`,
+        name,
+        details: `it can overload ${pkg.product}`,
         cause:
           `${formatProbeHarm(harmful, pkg)} Each status check and monitoring pass can cause this while a member is offline or slow. ` +
           `${effect} ${login}`,
@@ -197,12 +200,14 @@ function formatAnsweringHosts(
   const evidence = `Lockstep cannot log in to ${names} and the cluster gets no heartbeat, but the other members can still connect to ${pkg.product} there, so the host is up and its instances may be running.`;
   if (!isStopping) {
     return {
-      name: `${names} ${inflect(members.length, 'is', 'are')} up, but unreachable over SSH and without a heartbeat`,
+      name: `${names} ${inflect(members.length, 'is', 'are')} up, but unresponsive`,
+      details: 'no SSH and no heartbeat',
       cause: `${evidence} The host may be overloaded, or hung on its storage.`,
     };
   }
   return {
-    name: `${names} ${inflect(members.length, 'is', 'are')} stuck in a shutdown: SSH is gone, but ${pkg.product} still answers`,
+    name: `${names} ${inflect(members.length, 'is', 'are')} stuck in a shutdown`,
+    details: `SSH is gone, but ${pkg.product} still answers`,
     cause: `${evidence} ${pkg.product} rejects heartbeats with status 503, which means that it is shutting down. It usually hangs there because storage or OVN stopped before it did.`,
   };
 }

@@ -3,7 +3,7 @@ import { assertNever } from '../../domain/common/assert-never.ts';
 import type { FindingData } from '../../domain/finding/finding-kinds.ts';
 import type { LinksParams } from '../../domain/finding/kinds/links.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
-import { inflect, listTruncated, quoteOutput } from '../../text/grammar.ts';
+import { inflect, listTruncated } from '../../text/grammar.ts';
 import type { AdviceTable } from '../shared/advice-table.ts';
 import { DIAL_ERRORS, draftLinkRepair } from '../shared/broken-links.ts';
 
@@ -11,13 +11,11 @@ type LinkParams = FindingData<'peer-unreachable'>['says'];
 
 export const LINKS_ADVICE: AdviceTable<keyof LinksParams> = {
   'peer-unreachable': {
-    describe: ({ members, says }, pkg) => {
-      const { reason } = DIAL_ERRORS[says.trouble];
-      return {
-        name: `${formatLinks(members, says)}: ${says.said === null ? reason : quoteOutput(says.said)}`,
-        cause: `${formatEffect(listTruncated(members), says, pkg)} Instances keep running.`,
-      };
-    },
+    describe: ({ members, says }, pkg) => ({
+      name: formatLinks(members, says),
+      details: DIAL_ERRORS[says.trouble].reason,
+      cause: `${formatEffect(listTruncated(members), says, pkg)} Instances keep running.`,
+    }),
     steps: ({ members, says: { direction, peers, trouble } }, context) =>
       draftLinkRepair(
         context,
@@ -34,17 +32,16 @@ function formatLinks(members: readonly string[], { direction, peers }: LinkParam
   return direction === 'outbound' ? `${names} cannot connect to ${others}` : `${others} cannot connect to ${names}`;
 }
 
-function formatEffect(names: string, { effect, trouble }: LinkParams, { product }: Packaging): string {
-  const { reason } = DIAL_ERRORS[trouble];
+function formatEffect(names: string, { effect }: LinkParams, { product }: Packaging): string {
   switch (effect) {
     case 'cut-off':
-      return `${product} is running on ${names}, but it is cut off from the rest of the cluster: ${reason}. The other members have a leader, but their requests that involve ${names} can hang.`;
+      return `${product} is running on ${names}, but cannot take part in the cluster. The other members have a leader, but their requests that involve ${names} can hang.`;
     case 'no-leader':
-      return `${product} is running on ${names}, but it is cut off from other members: ${reason}. The cluster has no leader at the moment.`;
+      return `${product} is running on ${names}, but the cluster has no leader at the moment.`;
     case 'none':
-      return `A link between members is broken: ${reason}. The database still works, but requests that need this link fail, and a restart or a change of leader can stop all writes.`;
+      return 'The database still works, but requests that need this link fail, and a restart or a change of leader can stop all writes.';
     case 'daemon-down':
-      return `The cluster network of ${names} is broken too: ${reason}. ${product} may be unable to rejoin the cluster when it starts there.`;
+      return `The cluster network of ${names} is broken too, so ${product} may be unable to rejoin the cluster when it starts there.`;
     default:
       return assertNever(effect);
   }

@@ -49,7 +49,8 @@ export const MEMBERSHIP_ADVICE: AdviceTable<keyof MembershipParams> = {
         };
       }
       return {
-        name: `${pkg.product} on ${names} is a fresh install, but the cluster still lists the old member`,
+        name: `${pkg.product} on ${names} is a fresh install`,
+        details: 'the cluster still lists the old member',
         cause:
           `${pkg.product} was reinstalled on ${names} or lost its database, so it is no longer part of the cluster. ` +
           `The cluster still counts on the old member, and other members wait for it when they start. ${says.isIdentified === true ? 'The Lockstep configuration is correct.' : 'A wrong host in the configuration would look the same.'} ` +
@@ -105,7 +106,8 @@ export const MEMBERSHIP_ADVICE: AdviceTable<keyof MembershipParams> = {
       const names = listTruncated(members);
       const them = inflect(members.length, 'it', 'them');
       return {
-        name: `${names} ${inflect(members.length, 'was', 'were')} removed from the cluster but still ${inflect(members.length, 'has', 'have')} the old cluster state`,
+        name: `${names} ${inflect(members.length, 'is', 'are')} no longer in the cluster`,
+        details: `${inflect(members.length, 'it was removed but still has', 'they were removed but still have')} the old cluster state`,
         cause:
           `The cluster no longer lists ${names} and rejects ${them}, so ${pkg.product} there cannot come back as a member by itself. ` +
           `The cluster has also forgotten the instances there, but their data is still on disk. Removed members that reach each other can form a second cluster.`,
@@ -127,12 +129,13 @@ export const MEMBERSHIP_ADVICE: AdviceTable<keyof MembershipParams> = {
         ({ members, instances }) => `${listTruncated(members)}: ${plural(instances, 'instance')}`,
       );
       return {
-        name: `Split cluster: ${groups.length} groups each have a leader (${sizes.join('; ')})`,
+        name: 'The cluster is split',
+        details: `${groups.length} groups each have a leader (${sizes.join('; ')})`,
         cause: joinSentences(
           `Each group accepts changes that the other never sees, and both can run the same instance, which corrupts it on shared storage.`,
           ...groups.map(
-            ({ members, leader, instances }) =>
-              `${listTruncated(members)}: leader ${leader === null ? 'unknown' : formatReported(leader)}, ${plural(instances, 'running instance')}.`,
+            ({ members, leader }) =>
+              `The leader of ${listTruncated(members)} is ${leader === null ? 'unknown' : formatReported(leader)}.`,
           ),
           `This happens when members return after a quorum loss recovery that gave them up. The databases cannot be merged. The Lockstep configuration is not the cause.`,
         ),
@@ -187,14 +190,15 @@ function formatPending({ members, says: { failed } }: FindingData<'member-pendin
     `${pkg.product} does not list a pending member, and rejects another join with the same name or address.`;
   if (failed === undefined) {
     return {
-      name: `${members.length > 0 ? listTruncated(members) : 'A member that is not in the configuration'} ${inflect(Math.max(members.length, 1), 'is', 'are')} still joining the cluster`,
+      name: `${members.length > 0 ? listTruncated(members) : 'An unconfigured member'} ${inflect(Math.max(members.length, 1), 'is', 'are')} still joining the cluster`,
       cause: `A row in the nodes table is marked as pending, which means that a join is in progress or was interrupted. ${effects}`,
     };
   }
   const { rows } = failed;
   const names = listTruncated(rows.map(({ name }) => formatReported(name)));
   return {
-    name: `The join of ${names} has failed: ${inflect(rows.length, 'its row has', 'their rows have')} been pending for ${formatDuration(Math.min(...rows.map(({ ageMs }) => ageMs)))}`,
+    name: `The join of ${names} has failed`,
+    details: `${inflect(rows.length, 'its row has', 'their rows have')} been pending for ${formatDuration(Math.min(...rows.map(({ ageMs }) => ageMs)))}`,
     cause: `The nodes table still has a row for ${names}, from a join that never finished. ${effects} ${LEFTOVER_CERTIFICATE}`,
   };
 }

@@ -28,10 +28,8 @@ export const PROBE_ADVICE: AdviceTable<keyof ProbeParams> = {
         };
       }
       return {
-        name:
-          count === 1
-            ? `Healthy: the only member runs ${formatBuild(runs)}`
-            : `Healthy: all ${count} members run ${formatBuild(runs)}`,
+        name: 'Healthy',
+        details: `${count === 1 ? 'the only member runs' : `all ${count} members run`} ${formatBuild(runs)}`,
         cause:
           `All members are online and run the same ${pkg.product} version, which matches the cluster database. ` +
           `No member would wait for another version after a restart.`,
@@ -62,7 +60,8 @@ export const PROBE_ADVICE: AdviceTable<keyof ProbeParams> = {
           };
         case 'busy':
           return {
-            name: `${names} ${inflect(count, 'was', 'were')} not probed: Lockstep is running a step there`,
+            name: `${names} ${inflect(count, 'was', 'were')} not probed`,
+            details: 'Lockstep is running a step there',
             cause: `Lockstep runs one command at a time on each member, and the probe timed out waiting for the current command on ${names}. This says nothing about the state of ${pkg.product} there.`,
           };
         case 'slow':
@@ -72,16 +71,15 @@ export const PROBE_ADVICE: AdviceTable<keyof ProbeParams> = {
           };
         case 'parts':
           return {
-            name: `Incomplete probe of ${names}: cannot read ${says.parts.map((part) => getPartLabels(pkg)[part]).join(', ')}`,
+            name: `Incomplete probe of ${names}`,
+            details: `cannot read ${says.parts.map((part) => getPartLabels(pkg)[part]).join(', ')}`,
             cause:
               `${names} responded, but parts of the probe output are missing, so the other findings may be incomplete. ` +
               `Possible causes are a slow or overloaded host, or a missing command.`,
           };
         case 'table':
           return {
-            name: says.hasCopy
-              ? `${names} ${inflect(count, 'is', 'are')} online, but the live nodes table could not be read`
-              : `The nodes table could not be read from ${names}`,
+            name: `The ${says.hasCopy ? 'live ' : ''}nodes table could not be read from ${names}`,
             cause:
               `The versions recorded in the cluster database are ${says.hasCopy ? 'uncertain, because only an older copy on disk is available' : 'unknown'}. ` +
               `Without them, Lockstep cannot predict what a member would do on restart, so it makes no changes.`,
@@ -96,9 +94,10 @@ export const PROBE_ADVICE: AdviceTable<keyof ProbeParams> = {
           };
         case 'behind':
           return {
-            name: `${names} ${inflect(count, 'fails', 'fail')} with "version is behind", but the other members' versions are unknown`,
+            name: `${names} ${inflect(count, 'fails', 'fail')} the version check at startup`,
+            details: "the other members' versions are unknown",
             cause:
-              `${pkg.product} on ${names} finds a newer version recorded in the cluster database and exits on every start. ` +
+              `${pkg.product} on ${names} finds a newer version recorded in the cluster database and exits on every start with "version is behind". ` +
               `Lockstep could not read a member or the nodes table, so it cannot tell whether that record is stale or another member really has that version. ` +
               `A change based on a guess could make things worse.`,
           };
@@ -142,14 +141,16 @@ export const PROBE_ADVICE: AdviceTable<keyof ProbeParams> = {
           };
         case 'load':
           return {
-            name: `${says.service === 'ceph' ? 'Ceph' : 'OVN'} did not answer in time, but the hosts that asked are overloaded`,
+            name: `${says.service === 'ceph' ? 'Ceph' : 'OVN'} does not answer in time`,
+            details: 'the hosts that asked are overloaded',
             cause: `The load may be the cause of the timeout, or its result. If there is no answer for ${formatDuration(LOAD_EXCUSE_MS)}, Lockstep reports an outage.`,
           };
         case 'pool':
           return formatSilentPool(listTruncated(members), says, pkg);
         case 'problem':
           return {
-            name: `Could not verify that this has ended: ${says.title}`,
+            name: 'Could not verify that this has ended',
+            details: says.title,
             cause:
               'This probe could not read the source that showed the problem. The problem stays open until a probe does.',
           };

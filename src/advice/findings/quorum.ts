@@ -16,7 +16,7 @@ import {
   type Subject,
 } from '../shared/step-drafts.ts';
 import { inPhase, type PlannerContext } from '../../procedures/shared/planner-context.ts';
-import { inflect, joinSentences, listTruncated, lowercaseFirst, quoteOutput } from '../../text/grammar.ts';
+import { inflect, joinSentences, listTruncated, lowercaseFirst } from '../../text/grammar.ts';
 import { formatDuration } from '../../text/time.ts';
 import type { AdviceTable, FindingText } from '../shared/advice-table.ts';
 import { DIAL_ERRORS, draftLinkRepair } from '../shared/broken-links.ts';
@@ -26,6 +26,9 @@ import { deferRestart } from '../shared/restarts.ts';
 type DisconnectedVoters = Extract<FindingData<'quorum-lost'>['says'], { readonly of: 'apart' }>;
 type MissingVoters = Extract<FindingData<'quorum-lost'>['says'], { readonly of: 'missing' }>;
 
+const NO_QUORUM = 'The database has no quorum';
+const NO_LEADER = 'The database has no leader';
+
 export const QUORUM_ADVICE: AdviceTable<keyof QuorumParams> = {
   'quorum-lost': {
     describe: ({ members, says }, pkg) =>
@@ -34,13 +37,17 @@ export const QUORUM_ADVICE: AdviceTable<keyof QuorumParams> = {
   },
   'heartbeat-stale': {
     describe: ({ members, says: { ages, thresholdS, areOthersFresh, isStart, leader } }, pkg) => {
+      if (leader !== undefined) {
+        return {
+          name: `The leader ${leader} sends no heartbeats`,
+          cause: `After ${thresholdS} s without a heartbeat, ${pkg.product} treats every member as offline, including when it moves instances. No recent start explains it.`,
+        };
+      }
       const count = members.length;
       const ageLabels = ages.map(({ member, ageMs }) => `${member} ${formatDuration(ageMs)}`);
       return {
-        name:
-          leader !== undefined
-            ? `The leader ${leader} sends no heartbeats, so ${pkg.product} treats every member as offline`
-            : `${listTruncated(members)} ${inflect(count, 'is online but its heartbeat is', 'are online but their heartbeats are')} stale: ${listTruncated(ageLabels)}`,
+        name: `${listTruncated(members)} ${inflect(count, 'is online but its heartbeat is', 'are online but their heartbeats are')} stale`,
+        details: listTruncated(ageLabels),
         cause: joinSentences(
           `The leader records the last heartbeat of each member, and shows a member as offline after ${thresholdS} s without one.`,
           `A stale heartbeat is normal for up to ${Math.round(thresholdS * 1.5) + 10} s after ${pkg.product} starts.`,
@@ -67,22 +74,24 @@ export const QUORUM_ADVICE: AdviceTable<keyof QuorumParams> = {
 
 /** Formats the case where enough voters are running for a quorum but cannot communicate with each other. */
 function formatDisconnectedVoters(
-  { running, trouble: dialError, said: logLine, lost, isOverdue }: DisconnectedVoters,
+  { running, trouble: dialError, lost, isOverdue }: DisconnectedVoters,
   pkg: Packaging,
 ): FindingText {
   const names = listTruncated(running);
   const intro = `The cluster database requires a majority of its voters to be in contact with each other. Enough voters are running for that. `;
   if (lost !== undefined) {
     return {
-      name: `No database leader: ${names} have lost contact with ${listTruncated(lost)}, and ${isOverdue === true ? 'have not recovered' : 'should recover within a minute'}`,
+      name: NO_LEADER,
+      details: `${names} have lost contact with ${listTruncated(lost)}${isOverdue === true ? ', and have not recovered' : ''}`,
       cause:
-        `${names} are a majority of the voters and can reach each other, so they can elect a leader without ${listTruncated(lost)}. ` +
+        `${names} are a majority of the voters and can reach each other, so they ${isOverdue === true ? 'should have elected' : 'should elect'} a leader within a minute. ` +
         `Each daemon first waits up to 30 s on its connection to the old leader. Instances keep running.`,
     };
   }
   if (running.length === 1) {
     return {
-      name: `No database leader: ${names} is the only voter, but has not taken the lead${logLine === null ? '' : `: ${quoteOutput(logLine)}`}`,
+      name: NO_LEADER,
+      details: `${names} is the only voter, but has not taken the lead`,
       cause:
         `${names} needs no other member for a quorum, so the fault is on that host. ` +
         `${pkg.product} connects to its own database through its cluster address, which must exist and accept connections.`,
@@ -90,13 +99,15 @@ function formatDisconnectedVoters(
   }
   if (dialError === null) {
     return {
-      name: `No database leader: ${names} ${inflect(running.length, 'is', 'are')} running but cannot find one`,
+      name: NO_LEADER,
+      details: `${names} ${inflect(running.length, 'is', 'are')} running but cannot find one`,
       cause: `${intro}Their logs do not show why they cannot connect. Right after a start, finding a leader can take up to a minute.`,
     };
   }
   const { symptom } = DIAL_ERRORS[dialError];
   return {
-    name: `No quorum: ${names} are running but ${symptom}${logLine === null ? '' : `: “${logLine}”`}`,
+    name: NO_QUORUM,
+    details: `${names} are running but ${symptom}`,
     cause: `${intro}The evidence shows the connection errors that each member logs. Until they are fixed, nothing can be read or changed, but instances keep running.`,
   };
 }
@@ -106,11 +117,12 @@ function formatMissingVoters(members: readonly string[], says: MissingVoters): F
   const unseen = says.unseen.filter((member) => !dead.includes(member));
   const isOrAre = (names: readonly string[]): string => `${listTruncated(names)} ${inflect(names.length, 'is', 'are')}`;
   return {
-    name: formatMissingVotersTitle(members, says),
+    name: NO_QUORUM,
+    details: formatVoterCount(says),
     cause: joinSentences(
       voters === 1
         ? `The cluster database has a single voter, as in every cluster of two, and works only while that member is running.`
-        : `The cluster database has no quorum: it works only while more than half of its voters are running.`,
+        : `The cluster database works only while more than half of its voters are running.`,
       stopped.length > 0 ? `${isOrAre(stopped)} stopped.` : null,
       failing.length > 0 ? `${isOrAre(failing)} failing.` : null,
       erased.length > 0
@@ -131,19 +143,19 @@ function formatMissingVoters(members: readonly string[], says: MissingVoters): F
   };
 }
 
-function formatMissingVotersTitle(members: readonly string[], says: MissingVoters): string {
+function formatVoterCount(says: MissingVoters): string {
   const { stopped, unseen, failing, running, needed, voters } = says;
   const [only] = [...stopped, ...unseen, ...failing];
   if (voters === 1 && only !== undefined) {
-    return `Quorum lost: ${only}, the only database voter, is ${stopped.length > 0 ? 'stopped' : unseen.length > 0 ? 'unreachable' : 'failing'}`;
+    return `${only}, the only database voter, is ${stopped.length > 0 ? 'stopped' : unseen.length > 0 ? 'unreachable' : 'failing'}`;
   }
   if (voters - stopped.length < needed) {
-    return `Quorum lost: ${stopped.length} of ${voters} database voters ${inflect(stopped.length, 'is', 'are')} stopped (${listTruncated(stopped)})`;
+    return `${stopped.length} of ${voters} database voters ${inflect(stopped.length, 'is', 'are')} stopped (${listTruncated(stopped)})`;
   }
   const missing = [...new Set([...stopped, ...unseen, ...failing, ...says.erased])].toSorted();
   return missing.length === 0
-    ? `No quorum on ${listTruncated(members)}: ${running} of ${voters} voters ${inflect(running, 'is', 'are')} known to be running, ${needed} ${inflect(needed, 'is', 'are')} required`
-    : `No quorum on ${listTruncated(members)}: ${listTruncated(missing)} ${inflect(missing.length, 'is', 'are')} missing, and ${needed} of ${voters} voters must run`;
+    ? `${running} of ${voters} voters ${inflect(running, 'is', 'are')} known to be running, ${needed} ${inflect(needed, 'is', 'are')} required`
+    : `${listTruncated(missing)} ${inflect(missing.length, 'is', 'are')} missing, and ${needed} of ${voters} voters must run`;
 }
 
 function draftQuorumRepair({ members, says }: Subject<'quorum-lost'>, context: PlannerContext): StepDraft {

@@ -47,7 +47,7 @@ export const SCHEMA_ADVICE: AdviceTable<keyof SchemaParams> = {
   },
   'local-schema-newer': {
     describe: ({ members }, pkg) => ({
-      name: `The local database on ${listTruncated(members)} is too new for the installed ${pkg.product}`,
+      name: `The local database on ${listTruncated(members)} is too new for ${pkg.product}`,
       cause:
         `A newer ${pkg.product} has migrated the local database on ${listTruncated(members)}, which each member keeps in addition to the cluster database. ` +
         `The installed ${pkg.product} refuses to open it on every start. ` +
@@ -57,7 +57,8 @@ export const SCHEMA_ADVICE: AdviceTable<keyof SchemaParams> = {
   },
   'schema-inconsistent': {
     describe: ({ members }, pkg) => ({
-      name: `Mixed ${pkg.hasSnapd ? 'snap tracks' : 'release series'}: schema and API extension count conflict on ${listTruncated(members)}`,
+      name: `Mixed ${pkg.hasSnapd ? 'snap tracks' : 'release series'}`,
+      details: `schema and API extension count conflict on ${listTruncated(members)}`,
       cause:
         `One member has the newer database schema while another has more API extensions, which happens when members are on different tracks, such as 5.0 and 5.4. ` +
         `No ${pkg.product} release can tell which member is ahead in this state, so it refuses to start. ` +
@@ -69,7 +70,8 @@ export const SCHEMA_ADVICE: AdviceTable<keyof SchemaParams> = {
     describe: ({ says: { names, schema, databaseSchema } }, pkg) => {
       const owners = listTruncated(names.map(formatReported));
       return {
-        name: `Version skew: ${owners} ${inflect(names.length, 'is', 'are')} recorded with the newer schema ${schema}, so no other member may restart`,
+        name: `${owners} ${inflect(names.length, 'is', 'are')} recorded with the newer schema ${schema}`,
+        details: 'no other member may restart',
         cause: joinSentences(
           `A newer ${pkg.product} has run on ${owners} and written its version to the nodes table.`,
           databaseSchema === null

@@ -21,7 +21,8 @@ export const SERVICES_ADVICE: AdviceTable<keyof ServicesParams> = {
             cause: `"ceph health" timed out on ${via}, as it does if the monitors have no quorum or cannot be reached. Instances on Ceph may then hang.`,
           }
         : {
-            name: `Ceph is not healthy: ${quoteOutput(truncate(problems.join('; '), MAX_QUOTE_LENGTH))}`,
+            name: 'Ceph is not healthy',
+            details: quoteOutput(truncate(problems.join('; '), MAX_QUOTE_LENGTH)),
             cause: joinSentences(
               `Ceph reports ${listTruncated(checks.map(({ code }) => formatReported(code)))} to ${via}.`,
               checks.some(({ risksData }) => risksData)
@@ -40,14 +41,14 @@ export const SERVICES_ADVICE: AdviceTable<keyof ServicesParams> = {
             'The servers on the reachable members are stopped or hung. Existing traffic continues, but instances on OVN networks cannot start or move. If you have retired these servers, move their ovnnb_db.db and ovnsb_db.db away.',
         };
       }
-      const subject = `OVN's ${listTruncated(databases)} ${inflect(databases.length, 'database has', 'databases have')}`;
       return hasQuorum
         ? {
-            name: `${subject} lost ${missing} of ${servers} servers`,
+            name: `OVN's ${listTruncated(databases)} ${inflect(databases.length, 'database is', 'databases are')} degraded`,
+            details: `${missing} of ${servers} servers ${inflect(missing, 'is', 'are')} lost`,
             cause: 'The remaining servers have a quorum, so OVN works, but it tolerates fewer failures.',
           }
         : {
-            name: `${subject} no quorum`,
+            name: `OVN's ${listTruncated(databases)} ${inflect(databases.length, 'database has', 'databases have')} no quorum`,
             cause:
               'No server on the members knows a leader. Existing traffic continues, but instances on OVN networks cannot start or move.',
           };

@@ -49,7 +49,8 @@ export const STORAGE_ADVICE: AdviceTable<keyof StorageParams> = {
   },
   'zfs-module-missing': {
     describe: ({ members, says: { kernel, pools } }) => ({
-      name: `Do not reboot ${listTruncated(members)}: its next kernel has no ZFS module`,
+      name: `The next kernel of ${listTruncated(members)} has no ZFS module`,
+      details: `do not reboot ${inflect(members.length, 'it', 'them')}`,
       cause:
         `Kernel ${kernel} is installed without the ZFS module, usually because its DKMS build has failed. ` +
         `Storage ${formatPools(pools)} ${inflect(pools.length, 'works', 'work')} now, but would not load after a reboot, and no instance on ${inflect(pools.length, 'it', 'them')} would start.`,
@@ -79,48 +80,55 @@ export const STORAGE_ADVICE: AdviceTable<keyof StorageParams> = {
 function formatFailedPool(member: string, says: FailedPool, { product }: Packaging): FindingText {
   const { failure, instanceCount } = says;
   const pool = `Storage pool ${formatReported(says.pool)}`;
-  const effect = (verb: string): string => (instanceCount === 0 ? '' : `, so ${formatPoolUsers(says)} ${verb}`);
+  const effect = (verb: string): string | undefined =>
+    instanceCount === 0 ? undefined : `${formatPoolUsers(says)} ${verb}`;
   switch (failure.of) {
     case 'zpool':
       return {
-        name: `${pool} ${failure.state === 'SUSPENDED' ? 'is suspended' : 'has failed'} on ${member}${effect('cannot write')}`,
+        name: `${pool} ${failure.state === 'SUSPENDED' ? 'is suspended' : 'has failed'} on ${member}`,
+        details: effect('cannot write'),
         cause:
           `ZFS has stopped zpool ${formatReported(failure.zpool)} after I/O errors${failure.isLoop ? ', which a full disk under its loop file causes too' : ''}. ` +
           `Every write hangs, and the zpool does not resume by itself once the cause is fixed.`,
       };
     case 'thin-metadata':
       return {
-        name: `The metadata of storage pool ${formatReported(says.pool)} is full on ${member}${effect('cannot write')}`,
+        name: `The metadata of storage pool ${formatReported(says.pool)} is full on ${member}`,
+        details: effect('cannot write'),
         cause: `The kernel has made the thin pool read-only, however much space its data has left. Deleting data does not help, because that needs a write too.`,
       };
     case 'thin-error':
       return {
-        name: `${pool} has failed on ${member}${effect('cannot write')}`,
+        name: `${pool} has failed on ${member}`,
+        details: effect('cannot write'),
         cause: `The kernel has stopped writing to the thin pool after an error in its metadata, so a disk of volume group ${formatReported(failure.thinPool.group)} may be failing.`,
       };
     case 'read-only':
       return {
-        name: `${pool} is read-only on ${member}${effect('cannot write')}`,
+        name: `${pool} is read-only on ${member}`,
+        details: effect('cannot write'),
         cause: `The kernel makes a file system read-only after an I/O error, as on a failing disk or a full disk under a loop file. It stays read-only after the cause is fixed.`,
       };
     case 'unmounted':
       return {
-        name: `${pool} is not mounted on ${member}${effect('cannot start')}`,
+        name: `${pool} is not mounted on ${member}`,
+        details: effect('cannot start'),
         cause: `Its Btrfs file system was unmounted, and ${product} mounts it again only when it starts.`,
       };
     case 'volumes': {
-      const count = failure.volumes.length;
       const names = failure.volumes.map(({ type, name }) =>
         type === 'custom' ? `volume ${formatProjectName(name)}` : formatProjectName(name),
       );
       return {
-        name: `The file ${inflect(count, 'system', 'systems')} of ${listTruncated(names)} in storage pool ${formatReported(says.pool)} ${inflect(count, 'is', 'are')} read-only on ${member}`,
+        name: `${pool} has read-only volumes on ${member}`,
+        details: listTruncated(names),
         cause: `A file system stops writing after an I/O error, as when its thin pool was full or a disk has failed. It stays read-only until it is mounted again.`,
       };
     }
     case 'error':
       return {
-        name: `${pool} is unavailable on ${member}${effect('cannot run')}`,
+        name: `${pool} is unavailable on ${member}`,
+        details: effect('cannot run'),
         cause: `${product} is online, but cannot use the pool: ${quoteOutput(failure.said)}.`,
       };
     default:

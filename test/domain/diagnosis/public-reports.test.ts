@@ -157,7 +157,7 @@ testFaults('public reports', [
     'canonical/lxd#9400: the leader lost power and the others hang',
     cluster(VOTERS, { reach: UNREACHABLE }, READY_NO_DATABASE, READY_NO_DATABASE),
     ['critical member-unreachable m1', 'critical database-silent m2,m3'],
-    /^(?!.*Quorum lost).*Restart LXD on m2 and m3/s,
+    /^(?!.*has no quorum).*Restart LXD on m2 and m3/s,
   ],
   [
     'canonical/lxd#15554: the server certificates were deleted from the trust store',

@@ -492,7 +492,7 @@ describe('no leader although voters are running', () => {
       },
     ];
     const { titles, ways, all } = diagnoseAndPlan({ members, source: 'disk' });
-    expect(titles[0]).toMatch(/on m2: m1 is missing, and 2 of 2 voters/);
+    expect(titles[0]).toMatch(/no quorum: m1 is missing, and 2 of 2 voters/);
     expect(all).toContain('If m1 is permanently lost');
     expect(ways[0]).toMatch(/^Bring m1 back.*Only if m1 is gone for good: recover-quorum prod m1$/);
   });

@@ -49,9 +49,9 @@ describe('member that is down without an explanation', () => {
   test('is reported as failing with "version is behind" when the other members\' versions are unknown', () => {
     const members = threeMemberSpecs({ daemon: 'crash-looping' }, { m1: { daemon: 'serving' } });
     expect(titles({ members })).toEqual([
-      expect.stringContaining('warning probe-incomplete: m2 and m3 fail with "version is behind"'),
+      expect.stringContaining('warning probe-incomplete: m2 and m3 fail the version check at startup'),
     ]);
-    expect(titles({ members }, 'm3')[0]).toContain('m2 fails with');
+    expect(titles({ members }, 'm3')[0]).toContain('m2 fails the version check');
     expect(titles({ members: threeMemberSpecs({ daemon: 'crash-looping' }) })[0]).toMatch(/^critical /);
   });
 
@@ -61,7 +61,7 @@ describe('member that is down without an explanation', () => {
       { m1: { daemon: 'serving' }, m3: { daemon: 'crash-looping', facts: { log: [] } } },
     );
     expect(titles({ members })).toEqual([
-      expect.stringContaining('warning probe-incomplete: m2 fails with "version is behind"'),
+      expect.stringContaining('warning probe-incomplete: m2 fails the version check at startup'),
       expect.stringMatching(/^warning crash-loop-other-cause: .* on m3: cause unknown/),
     ]);
     const both = threeMemberSpecs(

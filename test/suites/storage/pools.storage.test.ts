@@ -74,7 +74,9 @@ describe.each(['incus', 'lxd'] as const)('%s', (packaging) => {
   async function restartAsAdvised(container: string): Promise<void> {
     expect(await m1.canWrite(container)).toBe(false);
     const { problems, remediation } = await m1.explain();
-    expect(problems).toEqual([saying(new RegExp(`^critical pool-unavailable: The file system of ${container} `))]);
+    expect(problems).toEqual([
+      saying(new RegExp(`^critical pool-unavailable: Storage pool .* has read-only volumes on m1: ${container}\\b`)),
+    ]);
     await m1.record('volume-aborted');
     await m1.follow(remediation);
     await expectRepaired(container);
@@ -122,9 +124,7 @@ describe.each(['incus', 'lxd'] as const)('%s', (packaging) => {
     await m1.sh('lab-disk fail 1 2');
     expect(await m1.canWrite('mirror')).toBe(false);
     const { problems, remediation } = await m1.explain();
-    expect(problems).toEqual([
-      saying(/^critical pool-unavailable: .* mirror is suspended on m1, so mirror cannot write/),
-    ]);
+    expect(problems).toEqual([saying(/^critical pool-unavailable: .* mirror is suspended on m1: mirror cannot write/)]);
     await m1.record('zpool-suspended');
     const { reasons } = await m1.ask('ok-to-stop lab m1', 'ok-to-stop');
     expect(reasons.map(({ code }) => code)).toContain('pool-failed');
@@ -174,8 +174,8 @@ describe.each(['incus', 'lxd'] as const)('%s', (packaging) => {
     expect([await m1.canWrite('zloop'), await m1.canWrite('bloop')]).toEqual([false, false]);
     const { problems, remediation } = await m1.explain();
     expect(problems.toSorted()).toEqual([
-      saying(/^critical pool-unavailable: Storage pool bloop is read-only on m1, so bloop cannot write/),
-      saying(/^critical pool-unavailable: Storage pool zloop is suspended on m1, so zloop cannot write/),
+      saying(/^critical pool-unavailable: Storage pool bloop is read-only on m1: bloop cannot write/),
+      saying(/^critical pool-unavailable: Storage pool zloop is suspended on m1: zloop cannot write/),
     ]);
     await m1.record('loop-disk-freed');
     await m1.follow(remediation);
@@ -263,8 +263,8 @@ describe.each(['incus', 'lxd'] as const)('%s', (packaging) => {
     const kernel = await m1.sh('uname -r');
     const after = await m1.explain();
     expect(after.problems.filter((line) => line.startsWith('critical')).toSorted()).toEqual([
-      saying(/^critical pool-unavailable: Storage pool mirror is unavailable on m1, so mirror cannot run/),
-      saying(/^critical pool-unavailable: Storage pool zloop is unavailable on m1, so zloop cannot run/),
+      saying(/^critical pool-unavailable: Storage pool mirror is unavailable on m1: mirror cannot run/),
+      saying(/^critical pool-unavailable: Storage pool zloop is unavailable on m1: zloop cannot run/),
     ]);
     expect(after.remediation[0].instructions).toContain('boot the previous kernel');
     await m1.record('no-module');

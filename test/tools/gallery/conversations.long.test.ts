@@ -201,13 +201,13 @@ describe.skipIf(process.platform !== 'linux')('an incident in chat', () => {
       expect(rows).toEqual([
         ['m2 is down', false],
         [expect.stringMatching(/is full on m3/), false],
-        [expect.stringMatching(/No quorum/), true],
+        [expect.stringMatching(/has no quorum/), true],
         [expect.stringMatching(/m1/), true],
       ]);
     });
 
     test('a lost quorum is a critical incident that keeps its title, and its thread has the pause', () => {
-      expect(readThread(LOST_QUORUM, platform).card.text).toMatch(/No quorum on m1.*critical/s);
+      expect(readThread(LOST_QUORUM, platform).card.text).toMatch(/has no quorum.*critical/s);
       expect(formatTranscript(readThread(LOST_QUORUM, platform).replies)).not.toContain('reopened');
       expect(formatTranscript(readThread(LOST_QUORUM, platform).replies)).toContain('paused');
     });

@@ -123,7 +123,7 @@ describe('unreachable member', () => {
       cause: expect.not.stringMatching(/heartbeat|other findings/),
     });
     const only = requireSingleFinding({ members: [{ name: 'm1', reach: UNREACHABLE }] }, 'member-unreachable');
-    expect(only.title).toMatch(/^No member .*\(m1\)/);
+    expect(only.title).toMatch(/^No member .* m1$/);
   });
 
   test.each<readonly [Reachability, string]>([

@@ -89,7 +89,7 @@ testFaults('quorum arithmetic', [
     'one voter is stopped and one is gone',
     cluster(['voter', 'voter', 'voter'], NO_LEADER, STOPPED, { reach: UNREACHABLE }),
     ['critical quorum-lost m1', 'critical member-unreachable m3', 'critical daemon-down m2'],
-    /^(?!.*recover-from).*No quorum on m1.*start.*m2/is,
+    /^(?!.*recover-from).*no quorum: m2 and m3 are missing.*start.*m2/is,
   ],
   [
     'measured connections explain a missing leader',
@@ -113,7 +113,7 @@ testFaults('a member that is cut off', [
     'by a firewall, as logged',
     silentM2(leaderless(failedDials('dial tcp: i/o timeout', A1, A3))),
     ['warning peer-unreachable m2'],
-    /“i\/o timeout”/,
+    /^m2 cannot connect to m1 and m3: the cluster port does not respond\n/,
   ],
   [
     'by name resolution',
@@ -330,7 +330,7 @@ testFaults('membership', [
     'a removed member returns',
     onM2(leaderless(failedDials('expected status code 101 got 403', A1, A3)), { row: { m2: null } }),
     ['critical raft-node-left-over m1', 'warning member-removed m2'],
-    /m2 was removed from the cluster/,
+    /m2 is no longer in the cluster: it was removed/,
   ],
   [
     'a member has not joined',

@@ -119,6 +119,6 @@ describe('pending member', () => {
     expect(title({ m2: pending })).toBe('m2 is still joining the cluster');
     expect(title({ m2: pending, m3: pending })).toBe('m2 and m3 are still joining the cluster');
     const unconfigured = { ...pending, name: 'new' };
-    expect(title({ m3: unconfigured })).toContain('not in the configuration is still joining');
+    expect(title({ m3: unconfigured })).toContain('An unconfigured member is still joining');
   });
 });

@@ -101,6 +101,6 @@ describe('membership', () => {
       'warning member-pending m3',
     ]);
     const spec = { members: threeMemberSpecs({}), row: { m3: { state: 'pending', name: 'new' } } } as const;
-    expect(requireSingleFinding(spec, 'member-pending').title).toContain('A member that is not in the configuration');
+    expect(requireSingleFinding(spec, 'member-pending').title).toContain('An unconfigured member');
   });
 });

@@ -80,11 +80,11 @@ describe('nodes table', () => {
   test('reports why only a dump on disk was available although members are online', () => {
     const members = threeMemberSpecs({}, { m3: { facts: { failedParts: [NODES_TIMEOUT] } } });
     const finding = requireSingleFinding({ members, source: 'disk' }, 'probe-incomplete');
-    expect(finding.title).toMatch(/^m1, m2 and m3 are online.*live nodes table/);
+    expect(finding.title).toMatch(/^The live nodes table .* from m1, m2 and m3/);
     expect(finding.cause).toContain('older copy on disk');
     expect(evidenceTexts(finding)).toEqual(['m3 nodes: timed-out: no answer']);
     const one = requireSingleFinding({ members: [{ name: 'm1' }], source: 'disk' }, 'probe-incomplete');
-    expect(one.title).toMatch(/^m1 is online.*live nodes table/);
+    expect(one.title).toMatch(/^The live nodes table .* from m1$/);
   });
 
   test('accepts a dump on disk when no member is online', () => {
