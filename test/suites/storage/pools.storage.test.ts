@@ -157,7 +157,7 @@ describe.each(['incus', 'lxd'] as const)('%s', (packaging) => {
   test('loop files are named when their disk fills, and their pools stay failed after it is freed', async () => {
     await m1.sh('fallocate -l $(($(df --output=avail -m / | tail -1) - 300))M /filler');
     expect((await m1.explain()).problems).toEqual([
-      saying(/^warning space-low: .* on the disk under storage pools bloop, tloop and zloop /),
+      saying(/^warning space-low: Disk space is low on m1 under storage pools bloop, tloop and zloop: /),
     ]);
     await m1.record('loop-disk-low');
 
