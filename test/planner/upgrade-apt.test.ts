@@ -101,6 +101,23 @@ test('only LXD compares API extension counts', () => {
   expect(listRefusalCodes(plan({ extensions: -9, packaging: 'deb-lxd' }))).toEqual(['unknown-version']);
 });
 
+test('an expired cluster certificate is accepted only if both versions ignore the expiry', () => {
+  const planExpired = (installed: string, target: string) => {
+    const observation = observe({});
+    const notAfter = observation.endedAt - 60_000;
+    for (const { facts } of observation.members) {
+      facts.api = { ...facts.api, version: installed };
+      facts.package = { ...facts.package, version: `${installed}-1` };
+      facts.certificates = { ...facts.certificates, cluster: { notBefore: 0, notAfter } };
+      facts.staged = { ...facts.staged, revision: target, version: target, certificateUntil: notAfter };
+    }
+    return planRecovery(aPlanInput(observation, { strategy: 'upgrade', to: target }), STEP_TYPES);
+  };
+  expect(planExpired('6.0.6', NEW).kind).toBe('plan');
+  expect(listRefusalCodes(planExpired('6.0.6', '6.16-1'))).toContain('certificate-expired');
+  expect(listRefusalCodes(planExpired('6.0.5', NEW))).toContain('certificate-expired');
+});
+
 test('an older schema is refused', () => {
   expect(listRefusalCodes(plan({ schema: -1 }))).toEqual(['schema-newer']);
 });

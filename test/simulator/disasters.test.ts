@@ -172,6 +172,18 @@ describe('the cluster certificate', () => {
   });
 
   test.each([
+    ['6.0.4', 'starting'],
+    ['6.0.6', 'serving'],
+  ])('after its expiry, leaves a restarted Incus %s %s', (release, phase) => {
+    const simulation = booted({ packaging: 'deb-incus' });
+    const { state } = simulation.world;
+    Object.assign(state, { builds: state.builds.map((build) => ({ ...build, release })) });
+    findScenario('certificate-expired')!.play(simulation);
+    simulation.advanceSeconds(40);
+    expect(simulation.phases()).toEqual([phase, phase, phase]);
+  });
+
+  test.each([
     ['certificate-expired', ['starting', 'starting', 'starting'], 'certificate has expired'],
     ['certificate-missed', ['serving', 'serving', 'starting'], 'x509: certificate is valid for'],
   ])('in %s cannot be replaced through the API', (scenario, phases, error) => {

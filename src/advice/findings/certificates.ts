@@ -1,4 +1,6 @@
 /** What Lockstep says and advises about cluster and server certificates that differ or expire. */
+import { findLeaderName } from '../../domain/cluster/raft.ts';
+import { memberNames } from '../../domain/common/ids.ts';
 import type { FindingData } from '../../domain/finding/finding-kinds.ts';
 import type { CertificatesParams } from '../../domain/finding/kinds/certificates.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
@@ -11,6 +13,7 @@ import {
   draftManual,
   draftRestart,
   draftSymptom,
+  type Members,
   type StepDraft,
   type Subject,
 } from '../shared/step-drafts.ts';
@@ -33,22 +36,30 @@ export const CERTIFICATES_ADVICE: AdviceTable<keyof CertificatesParams> = {
       name: `${nameCertificate(members, says)} expires on ${toIsoDate(says.notAfter)}`,
       details: `${formatDuration(says.remainingMs)} left`,
       cause: joinSentences(
-        `After that date, ${describeImpact(members, says)}. ${pkg.product} gives no warning of its own.`,
-        says.certificate === 'cluster'
-          ? `It can be renewed through the API only while it is valid. Clients that pinned the old certificate must trust the new one. ` +
-              `If acme.domain is set, ${pkg.product} should already have renewed it, and the leader's log shows why it has not.`
+        `After that date, ${describeImpact(members, says)}.`,
+        says.isAcme === true ? formatOverdueRenewal(pkg) : `${pkg.product} gives no warning of its own.`,
+        says.certificate === 'cluster' && says.isClientsOnly !== true
+          ? 'It can be renewed through the API only while it is valid.'
+          : null,
+        says.certificate === 'cluster' && says.isAcme !== true
+          ? 'Clients that pinned the old certificate must trust the new one.'
           : null,
       ),
     }),
     steps: (finding, context) => draftRenewal(finding, context, 'renew-certificate'),
   },
   'certificate-expired': {
-    describe: ({ members, says }) => ({
+    describe: ({ members, says }, pkg) => ({
       name: `${nameCertificate(members, says)} has expired`,
       details: `${formatDuration(-says.remainingMs)} ago, on ${toIsoDate(says.notAfter)}`,
-      cause:
-        `Until it is replaced, ${describeImpact(members, says)}. ` +
-        `Existing connections may still work, but a member that restarts does not come back. Instances keep running.`,
+      cause: joinSentences(
+        `Until it is replaced, ${describeImpact(members, says)}.`,
+        says.isClientsOnly === true
+          ? `This version of ${pkg.product} ignores the expiry between members, so the database, restarts and local commands are not affected.`
+          : 'Existing connections may still work, but a member that restarts does not come back.',
+        'Instances keep running.',
+        says.isAcme === true ? formatOverdueRenewal(pkg) : null,
+      ),
     }),
     steps: (finding, context) => draftRenewal(finding, context, 'replace-certificate'),
   },
@@ -108,10 +119,24 @@ function nameCertificate(members: readonly string[], { certificate }: Expiry): s
   return certificate === 'cluster' ? 'The cluster certificate' : `The server certificate of ${listTruncated(members)}`;
 }
 
-function describeImpact(members: readonly string[], { certificate }: Expiry): string {
+function describeImpact(members: readonly string[], { certificate, isClientsOnly }: Expiry): string {
+  if (isClientsOnly === true) return 'remote clients cannot connect to the API';
   return certificate === 'cluster'
     ? 'no member can open a new connection to another, so the database loses its quorum'
     : `the other members reject new connections from ${listTruncated(members)}`;
+}
+
+function formatOverdueRenewal({ product }: Packaging): string {
+  return `acme.domain is set, so ${product} should already have renewed it.`;
+}
+
+/** The leader runs the renewal. */
+function draftAcmeRepair(context: PlannerContext, members: Members): StepDraft {
+  const leader = findLeaderName(...context.reached);
+  const named = memberNames(context.reached).find((member) => member === leader);
+  const logs = ['lockstep logs', context.input.cluster.name, ...(named === undefined ? [] : [named])].join(' ');
+  const text = `Find out from the leader's log why the ACME renewal fails ("${logs}"), and fix that. ${context.pkg.product} tries again at least once a day`;
+  return draftManual('investigate', members, text);
 }
 
 function draftRenewal(
@@ -119,6 +144,9 @@ function draftRenewal(
   context: PlannerContext,
   action: 'renew-certificate' | 'replace-certificate',
 ): StepDraft {
+  // ACME distributes a certificate through the members' connections, which an expired one may have ended.
+  const canRenewItself = action === 'renew-certificate' || says.isClientsOnly === true;
+  if (says.isAcme === true && canRenewItself) return draftAcmeRepair(context, members);
   if (says.certificate === 'cluster') {
     return { ...draftManual(action, members, ONE_CERTIFICATE), operations: [buildRequest('renew-certificate')] };
   }

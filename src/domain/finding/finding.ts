@@ -51,6 +51,16 @@ export function risksSecondCopy<K extends FindingKind>({ kind, says }: FindingDa
   return getKindDefinition(kind).risksSecondCopy?.(says) ?? false;
 }
 
+/** See `KindDefinition.affectsOnlyClients`. */
+export function affectsOnlyClients<K extends FindingKind>({ kind, says }: FindingData<K>): boolean {
+  return getKindDefinition(kind).affectsOnlyClients?.(says) ?? false;
+}
+
+/** See `FindingTraits.blocksVersionChange`. */
+export function blocksVersionChange(finding: FindingData): boolean {
+  return getKindDefinition(finding.kind).blocksVersionChange === true && !affectsOnlyClients(finding);
+}
+
 /** See `KindDefinition.suggestsRecovery`. */
 export function suggestsRecovery<K extends FindingKind>({ kind, says }: FindingData<K>): boolean {
   return getKindDefinition(kind).suggestsRecovery?.(says) ?? false;

@@ -68,6 +68,8 @@ export interface KindDefinition<Params> extends FindingTraits {
   readonly findRunEffect?: (says: Params) => RunEffect | null;
   /** Whether it is version skew that a recovery corrects, or something that a recovery deals with as it goes. */
   readonly suggestsRecovery?: (says: Params) => boolean;
+  /** Whether only clients are affected. The finding is then no root cause, and blocks no version change. */
+  readonly affectsOnlyClients?: (says: Params) => boolean;
   /** Whether an instance runs twice, or would if it were started on the member that has its record. */
   readonly risksSecondCopy?: (says: Params) => boolean;
 }

@@ -1,6 +1,6 @@
 /** What each product and version does. `test/suites/qualification/forecast` compares the rules for moves with real daemons. */
 import type { Packaging } from './packaging.ts';
-import { isAtLeast } from './release.ts';
+import { isAtLeast, parseReleaseVersion } from './release.ts';
 
 const LXD_MODES = ['auto', 'stop', 'migrate', 'live-migrate'];
 const CEPH_DRIVERS = ['ceph', 'cephfs', 'cephobject'];
@@ -43,6 +43,8 @@ const FIRST_RELEASES = {
   cutsOffOperations: { LXD: ['5.21.4', '6.4'], Incus: [] },
   /** Before, the daemon's figure for a thin pool adds the used share of its metadata to that of its data. */
   reportsThinDataAlone: { LXD: ['6.9'], Incus: ['6.0.3', '6.8'] },
+  /** Members compare the cluster certificate byte for byte, so its expiry affects only clients (lxc/incus#2509). */
+  ignoresClusterCertificateDates: { LXD: [], Incus: ['6.0.6', '6.17'] },
   linksClusters: { LXD: ['6.8'], Incus: [] },
 };
 
@@ -56,7 +58,9 @@ export interface DaemonRules {
 /** Debian 13 packages a snapshot from just before LXD 5.0.3, whose daemon still reports 5.0.2. */
 export function getDaemonRules({ product }: Packaging, running: string | null, installed: string | null): DaemonRules {
   const version = running === '5.0.2' && installed?.startsWith('5.0.2+git') === true ? '5.0.3' : (running ?? installed);
+  // A package's version can begin with an epoch.
+  const release = parseReleaseVersion(version ?? '');
   const covers = (first: string, index: number, all: readonly string[]): boolean =>
-    isAtLeast(version, first) && (index === all.length - 1 || version?.startsWith(first.replace(/\d+$/, '')) === true);
+    isAtLeast(version, first) && (index === all.length - 1 || release?.startsWith(first.replace(/\d+$/, '')) === true);
   return { ...PRODUCTS[product], has: (behavior) => FIRST_RELEASES[behavior][product].some(covers) };
 }

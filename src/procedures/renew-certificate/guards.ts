@@ -1,4 +1,5 @@
 /** The reasons against replacing the cluster certificate, at planning and again before each change. */
+import { findAcmeDomain } from '../../domain/cluster/certificate.ts';
 import type { SuppliedPairProblem } from '../../domain/plan/operations/certificate.ts';
 import type { OperationRequest, PlannedOperation } from '../../domain/plan/operations/requests.ts';
 import type { StageGate } from '../../domain/plan/step.ts';
@@ -173,8 +174,8 @@ function findSuppliedProblem(context: PlannerContext, { facts }: ReachedMember):
 }
 
 function guardAcme({ reached }: PlannerContext): readonly Reason[] {
-  const [domain] = reached.flatMap(({ facts }) => facts.api?.acmeDomain ?? []);
-  if (domain === undefined) return [];
+  const domain = findAcmeDomain(reached);
+  if (domain === null) return [];
   const warning = reached
     .flatMap(({ facts }) => facts.warnings ?? [])
     .find(({ type }) => type === 'certificate-update-failed');

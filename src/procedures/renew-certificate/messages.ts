@@ -76,6 +76,7 @@ function describe(plan: Plan, { details }: Renewal): Impact {
     instances: formatUnaffectedInstances(plan, pkg),
     rollback: ROLLBACKS[method],
     warnings: [
+      ...(details.acmeDomain === undefined ? [] : [formatAcme(details.acmeDomain, pkg)]),
       ...(details.links === undefined ? [] : [formatLinks(details.links, pkg)]),
       ...(interrupted.length === 0
         ? []
@@ -89,6 +90,11 @@ function describe(plan: Plan, { details }: Renewal): Impact {
       ...(details.certificate === null ? [] : [`Fingerprint to install: ${details.certificate.fingerprint}`]),
     ],
   };
+}
+
+function formatAcme(domain: string | null, { product }: Packaging): string {
+  const setting = domain === null ? 'If acme.domain is set,' : `acme.domain is set to ${quoteOutput(domain)}, so`;
+  return `${setting} the ACME renewal has failed. Fix that afterward, and ${product} replaces this certificate with one from ACME.`;
 }
 
 function formatLinks(links: readonly string[], pkg: Packaging): string {
@@ -170,8 +176,10 @@ export const CERTIFICATE_REFUSALS: RefusalMessages<keyof CertificateRefusals> = 
   'certificate-authority': ({ members }) =>
     `cluster.ca exists on ${listTruncated(members)}, so a certificate authority issues this cluster's certificates. Get a new one from it, and install that by hand.`,
   'certificate-acme': ({ domain, error }, pkg) =>
-    `acme.domain is set to ${quoteOutput(domain)}, so ${pkg.product} renews the certificate itself, 30 days before it expires. ${
-      error === null ? "If it has not, the leader's log shows why." : `Its last attempt failed: ${quoteOutput(error)}.`
+    `acme.domain is set to ${quoteOutput(domain)}, so ${pkg.product} renews the certificate itself through ACME. ${
+      error === null
+        ? "If that is overdue, the leader's log shows why."
+        : `Its last attempt failed: ${quoteOutput(error)}.`
     } To use another certificate, run: ${pkg.client} config unset acme.domain.`,
   'certificate-supplied': ({ member, problem }, pkg) =>
     `The certificate supplied on ${member} ${SUPPLIED_PROBLEMS[problem]}. Replace ${formatSuppliedPair(pkg)}, or remove both to have one generated.`,

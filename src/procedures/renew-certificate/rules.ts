@@ -2,6 +2,7 @@
  * The operation `renew-certificate` replaces the certificate that all members share. If the members disagree about it,
  * the operation repairs that instead, so requesting it again also resolves a run that was aborted halfway.
  */
+import { findAcmeDomain } from '../../domain/cluster/certificate.ts';
 import { memberNames } from '../../domain/common/ids.ts';
 import { causesOutage, isAnyOutage } from '../shared/plan-stops.ts';
 import type { Suggestion, ProcedureRules } from '../procedure.ts';
@@ -78,7 +79,14 @@ function buildDetails(context: PlannerContext, request: OperationRequest): Certi
     outage: method === 'api' ? 'none' : describeOutage(context, renewal),
     healingS: method === 'api' ? null : findHealingThreshold(context),
     ...(method !== 'repair' && findLinks(context, source)),
+    ...(method === 'files' && findAcme(context)),
   };
+}
+
+function findAcme({ reached }: PlannerContext): Pick<CertificateDetails, 'acmeDomain'> {
+  const acmeDomain = findAcmeDomain(reached);
+  const isUnset = acmeDomain === null && reached.some(({ facts }) => facts.api !== null);
+  return isUnset ? {} : { acmeDomain };
 }
 
 function findLinks(

@@ -1,4 +1,5 @@
 /** Decides how the certificate is replaced, on which members, and where the pair comes from. */
+import { toleratesExpiry } from '../../domain/cluster/certificate.ts';
 import type { MemberName } from '../../domain/common/ids.ts';
 import { listFailedDials } from '../../domain/diagnosis/shared/dial-errors.ts';
 import type { PairOrigin } from '../../domain/plan/operations/certificate-steps.ts';
@@ -29,11 +30,20 @@ export function selectRenewal(context: PlannerContext, request: OperationRequest
   }
   const suppliers = listSuppliers(context);
   return {
-    method: holders.length === 0 ? 'files' : 'api',
+    method: holders.length > 0 || sharesToleratedCertificate(context) ? 'api' : 'files',
     origin: suppliers.length === 0 ? 'generated' : 'supplied',
     source: selectSource(context, suppliers.length === 0 ? context.reached : suppliers),
     members: context.reached,
   };
+}
+
+/** Members that ignore the expiry still accept each other, provided that all use the same certificate. */
+function sharesToleratedCertificate({ reached }: PlannerContext): boolean {
+  const inUse = reached.flatMap(({ facts }) => [
+    facts.clusterCertificate,
+    facts.api?.certificate ?? facts.clusterCertificate,
+  ]);
+  return toleratesExpiry(reached) && !inUse.includes(null) && new Set(inUse).size === 1;
 }
 
 export function listSuppliers({ reached }: PlannerContext): Members {

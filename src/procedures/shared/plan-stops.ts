@@ -5,6 +5,7 @@ import { getClusterView } from '../../domain/diagnosis/shared/cluster-view.ts';
 import { hasReachedLeader } from '../../domain/diagnosis/shared/version-skew.ts';
 import type { StepParams } from '../../domain/plan/step-kinds.ts';
 import { getFindingTraits } from '../../domain/finding/finding-kinds.ts';
+import { blocksVersionChange } from '../../domain/finding/finding.ts';
 import { losesWrites, predictStop, type StopForecast } from '../../domain/maintenance/predict-stop.ts';
 import { toQuorumBlocker } from '../../domain/maintenance/stop-checks/quorum.ts';
 import type { PlanWarningParams } from '../../domain/plan/plan-params.ts';
@@ -62,9 +63,8 @@ export function guardStops(
  */
 export function guardVersionFindings({ input }: PlannerContext): readonly Reason[] {
   return input.diagnosis.findings.flatMap((finding): readonly Reason[] => {
-    const { blocksVersionChange, refusal } = getFindingTraits(finding.kind);
     // `guardFindings` decides on those with a refusal code, because a procedure may exist to repair them.
-    if (blocksVersionChange !== true || refusal !== undefined) return [];
+    if (!blocksVersionChange(finding) || getFindingTraits(finding.kind).refusal !== undefined) return [];
     const code = finding.kind === 'probe-incomplete' ? 'probe-incomplete' : 'not-ok-to-stop';
     return [{ code, says: { of: 'finding', finding, as: 'before-version-change' } }];
   });

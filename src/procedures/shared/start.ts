@@ -1,5 +1,7 @@
 /** The guards, targets and verification of the procedures that start daemons. */
+import { toleratesExpiry } from '../../domain/cluster/certificate.ts';
 import { memberNames, type MemberName } from '../../domain/common/ids.ts';
+import type { CertificateFacts } from '../../domain/observation/observation.ts';
 import type { OperationRequest } from '../../domain/plan/operations/requests.ts';
 import { guardLeftovers, guardUnreadChanges } from './guard-health.ts';
 import { guardCertificates, guardHosts } from './guard-members.ts';
@@ -46,7 +48,8 @@ export function guardStart(context: PlannerContext, members: readonly MemberName
     return [{ code: hazard.refusal, says: { of: 'finding', finding, as: 'sentence' } }];
   });
   const living = { ...context, reached: listLiving(context.reached) };
-  const now = context.input.observation.endedAt;
+  const hasExpired = (certificate: CertificateFacts | null | undefined): boolean =>
+    (certificate?.notAfter ?? Infinity) < context.input.observation.endedAt;
   return dedupeReasons([
     ...findings,
     ...guardLeftovers(living, hasUnknownPatch),
@@ -68,7 +71,7 @@ export function guardStart(context: PlannerContext, members: readonly MemberName
     ...refuseMembersIf(
       living.reached,
       ({ facts: { certificates } }) =>
-        [certificates?.cluster, certificates?.server].some((one) => (one?.notAfter ?? Infinity) < now),
+        hasExpired(certificates?.server) || (hasExpired(certificates?.cluster) && !toleratesExpiry(living.reached)),
       'certificate-expired',
       'restart-certificate-expired',
     ),

@@ -3,6 +3,7 @@
  * changes. Checks that need the staged snap come last, so that users do not wait for a download when the upgrade is
  * already known to be blocked.
  */
+import { ignoresExpiry, toleratesExpiry } from '../../domain/cluster/certificate.ts';
 import { isReady } from '../../domain/cluster/liveness.ts';
 import { findNewestFatal, isSkewFailure } from '../../domain/diagnosis/facts/log-analysis.ts';
 import type { RefusalCode } from '../../domain/finding/refusal-codes.ts';
@@ -44,7 +45,7 @@ export function findUpgradeBlockers(context: PlannerContext): readonly Reason[] 
   return dedupeReasons([
     ...general,
     ...(change.changing.length + listUnconfigured(context).length === 0 ? ALREADY_ON_TARGET : []),
-    ...guardStaged(context),
+    ...guardStaged(context, change),
     ...guardZfs(context),
     ...guardSnapd(context, change),
     ...guardTargetSchema(context, change),
@@ -121,9 +122,10 @@ function allHaveRequestedRevision({ input, reached }: PlannerContext): boolean {
   return reached.length > 0 && reached.every(({ revision }) => revision !== null && revision === input.to);
 }
 
-function guardStaged(context: PlannerContext): readonly Reason[] {
+function guardStaged(context: PlannerContext, { target }: VersionChange): readonly Reason[] {
   const now = context.input.observation.endedAt;
   const first = context.reached[0]?.facts.staged;
+  const needsValidCertificate = !toleratesExpiry(context.reached) || !ignoresExpiry(context.pkg, target.version);
   return [
     ...refuseMembersIf(
       context.reached,
@@ -139,7 +141,9 @@ function guardStaged(context: PlannerContext): readonly Reason[] {
     ),
     ...refuseMembersIf(
       context.reached,
-      ({ facts }) => (facts.staged?.certificateUntil ?? Infinity) <= now,
+      ({ facts }) =>
+        needsValidCertificate &&
+        (facts.staged?.certificateUntil ?? facts.certificates?.cluster?.notAfter ?? Infinity) <= now,
       'certificate-expired',
       'certificate-expired',
     ),

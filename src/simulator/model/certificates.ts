@@ -1,11 +1,13 @@
 /** The certificates of simulated members: their files, what a daemon loads from them, and their replacement. */
 import { createPrivateKey, X509Certificate } from 'node:crypto';
+import { ignoresExpiry } from '../../domain/cluster/certificate.ts';
+import { getPackaging } from '../../domain/observation/packaging.ts';
 import { createKeyPair, type KeyPair } from './key-pair.ts';
 import { findConnectionError } from './network.ts';
 import { updateLeader } from './raft.ts';
 import { listNodeRows } from './tables.ts';
 import type { LoadedCertificate, SimulatedMember } from './types.ts';
-import { getGroup, getPaths, type World } from './world.ts';
+import { getGroup, getPaths, requireBuild, type World } from './world.ts';
 import { getServerCertificate } from './trust.ts';
 
 function getFile(member: SimulatedMember, name: string): string {
@@ -61,7 +63,10 @@ export function loadCertificate(world: World, member: SimulatedMember): string |
   const certificate = disk.read(getFile(member, 'cluster.crt')) ?? '';
   const loaded = parseKeyPair({ certificate, key: disk.read(getFile(member, 'cluster.key')) ?? '' });
   if (typeof loaded === 'string') return `failed to load TLS certificate: ${loaded}`;
-  if (member.daemon !== null) member.daemon.certificate = loaded;
+  const { daemon } = member;
+  if (daemon === null) return null;
+  daemon.certificate = loaded;
+  daemon.ignoresExpiry = ignoresExpiry(getPackaging(member), requireBuild(world.state, daemon.revision).release);
   return null;
 }
 

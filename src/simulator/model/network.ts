@@ -54,7 +54,8 @@ export function findConnectionError(from: SimulatedMember, to: SimulatedMember, 
 
 function findRejection(from: SimulatedMember, to: SimulatedMember, nowMs: number): string | null {
   const [own, presented] = [from.daemon?.certificate, to.daemon?.certificate];
-  if (presented !== undefined && presented.notAfter < nowMs) return formatExpiredError(nowMs, presented.notAfter);
+  const hasExpired = presented !== undefined && presented.notAfter < nowMs;
+  if (hasExpired && from.daemon?.ignoresExpiry !== true) return formatExpiredError(nowMs, presented.notAfter);
   if (own?.fingerprint !== presented?.fingerprint) return `x509: certificate is valid for ${to.name}, not ${from.name}`;
   return trusts(to, from) ? null : 'Dialing failed: expected status code 101 got 403';
 }

@@ -51,6 +51,8 @@ export interface Daemon {
   frozen?: boolean;
   /** The cluster certificate that the daemon has loaded. */
   certificate?: LoadedCertificate;
+  /** It accepts another member's cluster certificate after its expiry. */
+  ignoresExpiry?: boolean;
   /** The end of its raft log, once the dqlite node is up. */
   log?: LogHead;
   /** When its healing task last ran. */

@@ -46,6 +46,17 @@ const ANSWERS: Readonly<Record<string, Answer>> = {
     next: /stopped on purpose/,
     isHealthy: true,
   },
+  'acme-certificate-on-day-65-of-90': {
+    findings: ['info in-step m1,m2,m3'],
+    says: [],
+    next: /^Nothing to do$/,
+    isHealthy: true,
+  },
+  'incus3808-acme-certificate-expired-20-minutes-ago': {
+    findings: ['critical certificate-expired '],
+    says: [/remote clients cannot connect/, /^(?!.*(?:quorum|does not come back|self-signed|renew-certificate))/],
+    next: /why the ACME renewal fails \("lockstep logs prod m1"\)/,
+  },
   'ceph-1-standing-warning': {
     findings: ['warning ceph-unhealthy '],
     says: [/^(?!.*(?:hang|redundancy|repair))/],

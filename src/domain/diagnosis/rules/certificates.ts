@@ -2,12 +2,14 @@
  * The rules for cluster and server certificates that differ or expire. All members share the cluster certificate, and
  * each authenticates to the others with its server certificate. LXD gives no warning before either expires.
  */
+import { findAcmeDomain, toleratesExpiry } from '../../cluster/certificate.ts';
 import { getMemberTime, hasLiveRead } from '../../cluster/freshness.ts';
 import { groupBy } from '../../common/group-by.ts';
 import { memberNames } from '../../common/ids.ts';
 import { createFinding, type Finding } from '../../finding/finding.ts';
 import type { CertificateName, CertificatesParams } from '../../finding/kinds/certificates.ts';
-import { DAY_MS } from '../../time/units.ts';
+import type { CertificateFacts } from '../../observation/observation.ts';
+import { DAY_MS, HOUR_MS } from '../../time/units.ts';
 import { type DiagnosisContext, isStandalone, type ReachableMember } from '../diagnosis-context.ts';
 import { listFailedDials } from '../shared/dial-errors.ts';
 import { apiEvidence, lineEvidence, reportIfAny } from '../shared/rule-helpers.ts';
@@ -16,6 +18,8 @@ import { acrossMembers, has, onMember, type SourceTable } from '../shared/source
 import { getOutageSeverity } from '../shared/version-skew.ts';
 
 const EXPIRY_WARNING_MS = 30 * DAY_MS;
+/** Most releases renew through ACME with 30 days left, and check once a day. */
+const MAX_ACME_WARNING_MS = 28 * DAY_MS;
 
 export function certificateRules(context: DiagnosisContext): readonly Finding[] {
   const foreign = listForeignMembers(context);
@@ -103,18 +107,38 @@ function checkLoadedCertificate(context: DiagnosisContext, nodes: Group): readon
   });
 }
 
+/**
+ * Returns the remaining time at which an ACME renewal is overdue on every release. After 7.3, Incus renews with a fifth
+ * of the lifetime left, and checks every hour.
+ */
+function getAcmeWarningMs({ notBefore, notAfter }: CertificateFacts): number {
+  const lifetimeMs = notAfter - notBefore;
+  return Math.max(0, Math.min(MAX_ACME_WARNING_MS, lifetimeMs / 6, lifetimeMs / 5 - 2 * HOUR_MS));
+}
+
 function checkExpiry(context: DiagnosisContext, nodes: Group, certificate: CertificateName): readonly Finding[] {
+  const isAcme = certificate === 'cluster' && findAcmeDomain(nodes) !== null;
+  const isClientsOnly = certificate === 'cluster' && toleratesExpiry(nodes);
   const due = nodes.flatMap((node) => {
-    const notAfter = node.facts.certificates?.[certificate]?.notAfter;
-    if (notAfter === undefined || notAfter - node.observation.at > EXPIRY_WARNING_MS) return [];
+    const validity = node.facts.certificates?.[certificate] ?? null;
+    if (validity === null) return [];
+    const { notAfter } = validity;
+    if (notAfter - node.observation.at > (isAcme ? getAcmeWarningMs(validity) : EXPIRY_WARNING_MS)) return [];
     return [{ ...node, notAfter, hasExpired: isExpired(node, certificate) }];
   });
   return groupBy(due, ({ hasExpired }) => String(hasExpired)).map((group) => {
     const hasExpired = group.some((node) => node.hasExpired);
     const notAfter = Math.min(...group.map((node) => node.notAfter));
-    const says = { certificate, notAfter, remainingMs: notAfter - context.observation.endedAt };
+    const says = {
+      certificate,
+      notAfter,
+      remainingMs: notAfter - context.observation.endedAt,
+      ...(isAcme && { isAcme }),
+      ...(isClientsOnly && { isClientsOnly }),
+    };
+    const members = hasExpired && isClientsOnly ? [] : memberNames(group);
     return createFinding(
-      { kind: hasExpired ? 'certificate-expired' : 'certificate-expiring', members: memberNames(group), says },
+      { kind: hasExpired ? 'certificate-expired' : 'certificate-expiring', members, says },
       {
         severity: hasExpired ? 'critical' : 'warning',
         evidence: group.map((node) =>

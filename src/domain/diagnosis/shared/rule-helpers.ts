@@ -3,7 +3,7 @@
  * number of a snap's version string. Other member output is untrusted, and is flattened to one line and truncated.
  */
 import { type MemberName, memberNames } from '../../common/ids.ts';
-import { type Evidence, createFinding, type Finding } from '../../finding/finding.ts';
+import { affectsOnlyClients, type Evidence, createFinding, type Finding } from '../../finding/finding.ts';
 import type { EvidenceParams } from '../../finding/evidence.ts';
 import { type FindingKind, getFindingTraits, type FindingData } from '../../finding/finding-kinds.ts';
 import type { InstalledBuild } from '../../finding/shared-params.ts';
@@ -177,5 +177,7 @@ export function unitEvidence(node: ReachableMember): Evidence {
 
 /** Whether a finding may be keeping a member offline or out of sight, which explains most symptoms. */
 export function hasRootCause(findings: readonly Finding[]): boolean {
-  return findings.some(({ kind, severity }) => severity !== 'info' && getFindingTraits(kind).role === 'root-cause');
+  return findings.some(
+    (one) => one.severity !== 'info' && getFindingTraits(one.kind).role === 'root-cause' && !affectsOnlyClients(one),
+  );
 }

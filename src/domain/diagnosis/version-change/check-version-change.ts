@@ -4,7 +4,7 @@
  * the verdict. Other risks (a track change, unreachable members, open findings) make the verdict `unknown`, never
  * `safe`. `unsafe` takes precedence over `unknown`.
  */
-import { getFindingTraits } from '../../finding/finding-kinds.ts';
+import { blocksVersionChange } from '../../finding/finding.ts';
 import { memberNames, type MemberName } from '../../common/ids.ts';
 import type { ClusterObservation } from '../../observation/observation.ts';
 import {
@@ -237,7 +237,7 @@ function checkTrack(context: DiagnosisContext, target: VersionTarget): Classifie
 
 function checkClusterState(context: DiagnosisContext, diagnosis: Diagnosis): ClassifiedReasons {
   const unreachable = context.members.filter((node) => !node.reachable);
-  const blockingFindings = diagnosis.findings.filter(({ kind }) => getFindingTraits(kind).blocksVersionChange === true);
+  const blockingFindings = diagnosis.findings.filter(blocksVersionChange);
   return {
     unknown: [
       ...(unreachable.length === 0 ? [] : [{ of: 'no-answer', members: memberNames(unreachable) } as const]),

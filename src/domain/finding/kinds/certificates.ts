@@ -27,6 +27,10 @@ interface CertificateExpiry {
   readonly notAfter: number;
   /** Negative after the expiry. */
   readonly remainingMs: number;
+  /** The daemon should have renewed the cluster certificate through ACME by now. */
+  readonly isAcme?: true;
+  /** The members ignore the cluster certificate's dates. Once it has expired, the finding therefore names no member. */
+  readonly isClientsOnly?: true;
 }
 
 const CERTIFICATE_DUE_MS = 7 * DAY_MS;
@@ -56,5 +60,7 @@ export const CERTIFICATES_KINDS: KindTable<CertificatesParams> = {
     unhealthy: true,
     problem: { ...FAULT, repairedBy: 'certificate' },
     findSubject: ({ certificate }) => certificate,
+    findExplainedCheck: ({ isClientsOnly }) => (isClientsOnly === true ? null : 'certificates'),
+    affectsOnlyClients: ({ isClientsOnly }) => isClientsOnly === true,
   },
 };

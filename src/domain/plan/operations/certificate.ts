@@ -5,8 +5,8 @@ import type { PairOrigin } from './certificate-steps.ts';
 type Members = readonly MemberName[];
 
 /**
- * - `api`: the certificate is valid, so LXD replaces it everywhere without a restart.
- * - `files`: it has expired, so the files are replaced and all members restart together.
+ * - `api`: the members accept the certificate, so LXD replaces it everywhere without a restart.
+ * - `files`: they reject it because it has expired, so the files are replaced and all members restart together.
  * - `repair`: some members get the certificate that the others use, and restart.
  */
 export type RenewalMethod = 'api' | 'files' | 'repair';
@@ -27,6 +27,8 @@ export interface CertificateDetails {
   readonly healingS: number | null;
   /** The links to other clusters, which pin the old certificate. Empty if they could not be read, absent if there are none. */
   readonly links?: readonly string[];
+  /** `acme.domain`, with the method `files`. Null if it could not be read, absent if it is not set. Untrusted member output. */
+  readonly acmeDomain?: string | null;
 }
 
 export interface CertificateTypes {
