@@ -88,6 +88,12 @@ export function mountPool(world: World, member: SimulatedMember): void {
   raiseWarning(world.state, member, POOL_UNAVAILABLE, err);
 }
 
+/** Whether the member's last attempt to mount the pool has failed. */
+export function isPoolUnavailable(state: SimulatedCluster, member: SimulatedMember): boolean {
+  const warning = findWarning(state, member, POOL_UNAVAILABLE);
+  return warning !== undefined && warning['status'] !== RESOLVED;
+}
+
 /** Mounts an unavailable pool again if the last attempt was at least `afterMs` ago. */
 export function retryPool(world: World, member: SimulatedMember, afterMs = POOL_RETRY_MS): void {
   const warning = findWarning(world.state, member, POOL_UNAVAILABLE);

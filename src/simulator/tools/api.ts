@@ -9,6 +9,7 @@ import { canWrite } from '../model/raft.ts';
 import { executeSql, SqlError, type SqlDatabase, type SqlResult } from '../model/sql.ts';
 import type { Daemon } from '../model/types.ts';
 import { startUnit } from '../model/unit.ts';
+import { isPoolUnavailable } from '../model/warnings.ts';
 import { getGroup, logFromDaemon, requireBuild } from '../model/world.ts';
 import { serveDisasterRecovery } from './disaster-api.ts';
 import { serveEvacuation } from './evacuation-api.ts';
@@ -115,17 +116,21 @@ function servePublic(context: ToolContext, apiRequest: ApiRequest, path: string,
   if (listed !== undefined) return success(listed);
   const listing = findListing(context, apiRequest.path);
   if (listing !== null) return success(listing);
-  return serveResource(apiRequest.path) ?? failure(404, 'Not Found');
+  return serveResource(context, apiRequest.path) ?? failure(404, 'Not Found');
 }
 
-const RESOURCES = ['storage-pools/local', 'networks/lxdbr0'];
+const POOL = 'storage-pools/local';
+const RESOURCES = [POOL, 'networks/lxdbr0'];
 
-function serveResource(url: string): ApiResult | null {
-  const [path = ''] = url.replace('/1.0/', '').split('?');
+/** As in a real cluster, only a request with a target returns a member's own status. */
+function serveResource({ world: { state } }: ToolContext, url: string): ApiResult | null {
+  const [path = '', query] = url.replace('/1.0/', '').split('?');
   const listed = RESOURCES.filter((one) => one.startsWith(`${path}/`));
   if (listed.length > 0) return success(listed.map((one) => `/1.0/${one}`));
   if (!RESOURCES.includes(path)) return null;
-  return success({ name: path.split('/')[1], status: 'Created' });
+  const target = state.members.find(({ name }) => name === new URLSearchParams(query).get('target'));
+  const isUnavailable = path === POOL && target !== undefined && isPoolUnavailable(state, target);
+  return success({ name: path.split('/')[1], status: isUnavailable ? 'Unavailable' : 'Created' });
 }
 
 function serveSql(context: ToolContext, body: string, daemon: Daemon, startedAt: number): ApiResult | null {
