@@ -188,7 +188,8 @@ async function escalateIncident(
 function getIncidentSeverity({ alerts, anyServes }: Trouble): IncidentSeverity {
   if (!anyServes) return 'critical';
   const isHostDown = listDownHosts({ findings: alerts.map(({ finding }) => finding) }).length > 0;
-  return isHostDown || alerts.some(({ severity }) => severity === 'critical') ? 'major' : 'minor';
+  const areSeveralOut = new Set(alerts.flatMap(({ members }) => members)).size > 1;
+  return isHostDown || areSeveralOut || alerts.some(({ severity }) => severity === 'critical') ? 'major' : 'minor';
 }
 
 function formatEvidenceLines({ evidence }: Finding, pkg: Packaging): string | null {

@@ -27,6 +27,8 @@ import { createFakeTime } from '../../support/system/fake-clock.ts';
 import { createMemoryStore } from '../../support/sqlite/memory-store.ts';
 import { buildObservation, threeMemberSpecs, UNREACHABLE } from '../../support/observation/observation.ts';
 import { downgradedAll, downgradedOne } from '../../support/decisions/planning.ts';
+import { NO_DATABASE } from '../../support/decisions/fault-table.ts';
+import { withTestedLinks } from '../../support/observation/links.ts';
 import { RELEASES } from '../../support/observation/releases.ts';
 import { SILENT_LOG } from '../../support/system/silent-log.ts';
 import { createManualTimers } from '../../support/ssh/system.ts';
@@ -540,6 +542,20 @@ test('the incident of a host that refuses SSH becomes major when the host goes d
   expect(await fixture.store.listTimeline({ kind: 'incident-worsened' })).toMatchObject([
     { text: expect.stringContaining('m3 is down') },
   ]);
+});
+
+test.for([
+  [['m5'], 'minor'],
+  [['m4', 'm5'], 'major'],
+])('the incident of a partition that cuts off %j is %s', async ([cutOff, severity]) => {
+  const fixture = createFixture();
+  const names = ['m1', 'm2', 'm3', 'm4', 'm5'];
+  const members = names.map((name) => ({ name, ...(cutOff.includes(name) && { facts: NO_DATABASE }) }));
+  const cuts = cutOff.flatMap((from) => ['m1', 'm2', 'm3'].map((to) => [`${from}>${to}`, 'timed-out']));
+  fixture.observation = withTestedLinks(buildObservation({ members }), Object.fromEntries(cuts));
+  await fixture.probe();
+  await fixture.probe();
+  expect(await fixture.store.findOpenIncident(CLUSTER.name)).toMatchObject({ severity });
 });
 
 test('with a full disk, tells the channel once, still reports an outage, and opens its incident later', async () => {
