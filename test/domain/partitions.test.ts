@@ -23,6 +23,8 @@ import { withProgram } from '../support/observation/program.ts';
 import { RELEASES } from '../support/observation/releases.ts';
 
 const WITHOUT_DATABASE = { facts: NO_DATABASE };
+const OVERLOADED = { facts: { overload: 'memory pressure is 23%' } };
+const ALL_OVERLOADED = { m1: OVERLOADED, m2: OVERLOADED, m3: OVERLOADED };
 
 /** m1 leads, and m4 and m5 are stand-bys. */
 function observeUntested(members = {}, size = 3) {
@@ -124,6 +126,37 @@ describe('the finding', () => {
     expect(advanceBy(withProgram(observe([])), moved.record).record.problems).toEqual([]);
   });
 
+  test('is not excused by the load on a host that answers another test', () => {
+    const observation = observe(['m1>m3', 'm3>m1'], ALL_OVERLOADED, 3, 'stalled');
+    expect(listFindings(observation)).toEqual(['peer-unreachable m1 both m3 large-packets']);
+  });
+
+  test('neither opens nor ends while the load may explain every failed test of a member', () => {
+    const cuts = ['m1>m3', 'm2>m3', 'm3>m1', 'm3>m2'];
+    const starved = withProgram(observe(cuts, { m3: OVERLOADED }, 3, 'stalled'));
+    expect(listFindings(starved)).toEqual(['check-incomplete m1,m2,m3']);
+    const { record } = advanceBy(withProgram(observe(cuts, {}, 3, 'stalled')));
+    expect(advanceBy(starved, record).ended).toEqual([]);
+    expect(advanceBy(withProgram(observe([], { m3: OVERLOADED })), record).ended).toMatchObject([
+      { kind: 'peer-unreachable' },
+    ]);
+  });
+
+  test('does not end while a frozen daemon at its other end hides the link', () => {
+    const { record } = advanceBy(withProgram(observe(['m3>m2'])));
+    const frozen = observe(['m1>m2', 'm3>m2'], { m2: { facts: { ready: 'no-answer' } } }, 3, 'no-handshake');
+    expect(advanceBy(withProgram(frozen), record).ended).toEqual([]);
+  });
+
+  test.for([
+    ['no restart if every target listens', ['m1>m2', 'm2>m1'], []],
+    ['only the restart of a target that accepts no connection', ['m1>m3', 'm2>m3'], ['m3']],
+  ])('of refused connections offers %s', ([, cuts, restarted]) => {
+    const [{ action, choices = [] }] = diagnose(observe(cuts, {}, 3, 'refused'), RELEASES).remediation;
+    expect(action).toBe('open-cluster-port');
+    expect(choices.flatMap(({ commands }) => commands.map(({ member }) => member))).toEqual(restarted);
+  });
+
   test('has both ends of the link inspected', () => {
     const [step] = diagnose(observe(['m2>m3', 'm3>m2']), RELEASES).remediation;
     expect(step.commands.map(({ member }) => member)).toEqual(['m2', 'm3']);
@@ -187,6 +220,15 @@ describe('the advice to restart a daemon without a database', () => {
     const cut = advanceBy(observe(['m2>m1'], { m2: WITHOUT_DATABASE }), withLastingProblems(hung).known).record;
     expect(listSteps({ ...hung, known: cut })).toEqual(['wait']);
     expect(listSteps({ ...hung, known: advanceBy(hung, cut).record })).toEqual(['wait']);
+  });
+
+  test('waits for a minute after the repair of a link, however old the lost quorum is', () => {
+    const members = { m1: WITHOUT_DATABASE, m2: WITHOUT_DATABASE, m3: WITHOUT_DATABASE };
+    const repaired = withLastingProblems(observe([], members));
+    const listStepsAfter = (links) => listSteps({ ...repaired, known: { ...repaired.known, links } });
+    expect(listStepsAfter({ broken: 6 })).toEqual(['wait']);
+    expect(listStepsAfter({ broken: 0, repairedAt: repaired.endedAt - 59_000 })).toEqual(['wait']);
+    expect(listStepsAfter({ broken: 0, repairedAt: repaired.endedAt - 60_000 })).not.toContain('wait');
   });
 
   test('waits for a missing voter, and states the downtime', () => {

@@ -1,6 +1,7 @@
 /** The text and the steps for a failed connection between members, by its error. */
 import { assertNever } from '../../domain/common/assert-never.ts';
 import { type MemberName, memberNames } from '../../domain/common/ids.ts';
+import { hasAnsweredTest } from '../../domain/diagnosis/shared/cluster-view.ts';
 import type { FindingKind } from '../../domain/finding/finding-kinds.ts';
 import type { DialErrorKind } from '../../domain/finding/shared-params.ts';
 import type { Inspection } from '../../domain/remediation/shell-command.ts';
@@ -34,7 +35,7 @@ export const DIAL_ERRORS: Readonly<Record<DialErrorKind, { readonly symptom: str
     reason: 'packets are lost, at least large ones',
   },
   nobody: {
-    symptom: "find nothing listening at each other's addresses",
+    symptom: "refuse each other's connections",
     reason: 'connections to the cluster port are refused',
   },
 };
@@ -106,8 +107,16 @@ function draftForDialError(context: PlannerContext, members: Members, trouble: D
       return draftOpenPort(text, 'addresses', 'firewall');
     }
     case 'nobody': {
-      const text = `Check that ${product} on ${to} listens on its cluster address, and that no firewall rejects the connection`;
-      const { text: action, commands } = draftRestart(context, link?.[1] ?? members);
+      const targets = link === null ? members : link[2] === 'both' ? [...link[0], ...link[1]] : link[1];
+      const silent = memberNames(
+        context.members.filter((node) => targets.includes(node.member) && !hasAnsweredTest(node, context.reached)),
+      );
+      if (silent.length === 0) {
+        const text = `Remove the firewall rule that rejects connections to ${formatClusterPort(context, targets)} ${path}. ${product} listens there, so a restart does not help`;
+        return draftOpenPort(text, 'firewall');
+      }
+      const text = `Check that ${product} on ${listTruncated(silent)} listens on its cluster address, and that no firewall rejects the connection`;
+      const { text: action, commands } = draftRestart(context, silent);
       const otherwise = { text: `If it does not listen, ${lowercaseFirst(action)}`, commands };
       return { ...draftOpenPort(text, 'listeners', 'firewall'), choices: [otherwise] };
     }

@@ -3,13 +3,14 @@
  * finding's age is unknown, the step states the limit and leaves the decision to the reader.
  */
 import { hasJustStarted } from '../../domain/diagnosis/diagnosis-context.ts';
-import { findFindingAgeMs } from '../../domain/diagnosis/shared/symptom-age.ts';
+import { findFindingAgeMs, isLinkNewlyRepaired } from '../../domain/diagnosis/shared/symptom-age.ts';
 import type { Finding } from '../../domain/finding/finding.ts';
 import type { RemediationStep } from '../../domain/remediation/remediation-step.ts';
 import type { PlannerContext } from '../../procedures/shared/planner-context.ts';
 import { listTruncated, lowercaseFirst } from '../../text/grammar.ts';
 import { formatDuration } from '../../text/time.ts';
 import { draftManual, type StepDraft } from './step-drafts.ts';
+import { listStoppedMembers } from './stop-commands.ts';
 
 const DEFAULT_LIMIT_MS = 10 * 60_000;
 
@@ -22,6 +23,7 @@ export function applyWaitLimit(context: PlannerContext, finding: Finding, draft:
     (node) => members.includes(node.member) && node.phase !== 'crash-looping' && hasJustStarted(node),
   );
   if (isStarting) return draft;
+  if (listStoppedMembers(instead).length > 0 && isLinkNewlyRepaired(context)) return draft;
   const ageMs = findFindingAgeMs(context, finding);
   if (ageMs === null) return stateLimit(draft, afterMs, instead);
   if (ageMs <= afterMs) return draft;

@@ -81,6 +81,11 @@ export interface KnownOperation {
   readonly isOverdue?: true | undefined;
 }
 
+export interface KnownLinks {
+  readonly broken: number;
+  readonly repairedAt?: number | undefined;
+}
+
 export interface KnownProblems<Problem extends KnownProblem = KnownProblem> {
   readonly problems: readonly Problem[];
   /** The end of the last recorded probe. Absent in answers that Lockstep 0.6.0 or earlier has saved. */
@@ -90,6 +95,8 @@ export interface KnownProblems<Problem extends KnownProblem = KnownProblem> {
   readonly sources: readonly OptionalSource[];
   /** The last time at which a member is known to have been without the database. Absent if that is over a day ago. */
   readonly lastOutageAt?: number | undefined;
+  /** How many links the last probe found broken, and when a probe last found fewer than the one before it. */
+  readonly links?: KnownLinks | undefined;
   /** The instances that a probe has seen running, and none has seen stopped or deleted since. */
   readonly seenRunning?: readonly string[] | undefined;
   readonly operations?: readonly KnownOperation[] | undefined;

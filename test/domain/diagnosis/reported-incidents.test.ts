@@ -465,7 +465,7 @@ describe('no leader although voters are running', () => {
     ],
     ['dial tcp: lookup m2: no such host', 'names', 'cannot resolve', /\/etc\/hosts/],
     ['dial tcp 10.0.0.2:8443: i/o timeout', 'network', 'cannot reach each other', /cluster port \(8443/],
-    ['dial tcp 10.0.0.2:8443: connect: connection refused', 'nobody', 'find nothing listening', /ss -ltnup/],
+    ['dial tcp 10.0.0.2:8443: connect: connection refused', 'nobody', "refuse each other's connections", /ss -ltnup/],
   ])('reports "%s" as the reason that running voters cannot connect', (reason, trouble, title, nextStep) => {
     const { kinds, says, titles, ways } = diagnoseAndPlan({
       members: threeMemberSpecs({ build: '5.21.4', daemon: 'waiting', facts: { log: dialFailureLog(reason) } }),

@@ -4,9 +4,13 @@ import { gunzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
 import { replay } from './replay.ts';
 
-function explain(name: string) {
+function replayAnswers(name: string) {
   const file = new URL(`../../fixtures/partitions/${name}.json.gz`, import.meta.url);
-  const [{ findings, remediation }] = replay(name, gunzipSync(readFileSync(file))).results;
+  return replay(name, gunzipSync(readFileSync(file))).results[0];
+}
+
+function explain(name: string) {
+  const { findings, remediation } = replayAnswers(name);
   return {
     findings: findings
       .filter(({ severity }) => severity !== 'info')
@@ -52,4 +56,17 @@ test('a stopped daemon is started after the link that it needs is repaired', () 
 
 test('a daemon that systemd restarts once for a reload is not crash-looping', () => {
   expect(explain('one-reload')).toEqual({ findings: ['warning probe-incomplete m2'], steps: ['follow-run m2'] });
+});
+
+test('no restart is offered if a firewall rejects the connections to daemons that listen', () => {
+  const [{ action, instructions }] = replayAnswers('firewall-rejects-one-member').remediation;
+  expect(action).toBe('open-cluster-port');
+  expect(instructions).toMatch(/^Remove the firewall rule/);
+  expect(instructions).not.toMatch(/systemctl|restart lab/);
+});
+
+test('one slow moment does not move the blame away from the member that loses packets', () => {
+  const { findings, steps } = explain('lossy-member-is-slow-once');
+  expect(findings.filter((finding) => finding.includes('peer-unreachable'))).toEqual(['warning peer-unreachable m1']);
+  expect(steps[0]).toBe('open-cluster-port m1');
 });

@@ -121,6 +121,17 @@ function hasNoBrokenLink({ member }: ReachableMember, { diagnosis }: Readings): 
   return !diagnosis.findings.some(({ kind, says }) => kind === 'peer-unreachable' && says.peers.includes(member));
 }
 
+/** A test that still gets no answer shows no repair, even if a frozen or starved daemon may explain it. */
+function hasNoDoubtfulLink(node: ReachableMember, { context }: Readings): boolean {
+  return !getClusterView(context).doubtfulLinks.some((ends) => ends.some(({ member }) => member === node.member));
+}
+
 export const LINKS_SOURCES: SourceTable<LinksParams> = {
-  'peer-unreachable': acrossMembers(hasTestedLinks, proves('peers'), provesInboundLinks, hasNoBrokenLink),
+  'peer-unreachable': acrossMembers(
+    hasTestedLinks,
+    proves('peers'),
+    provesInboundLinks,
+    hasNoBrokenLink,
+    hasNoDoubtfulLink,
+  ),
 };

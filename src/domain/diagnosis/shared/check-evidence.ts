@@ -5,6 +5,7 @@
 import type { CheckId } from '../../finding/check-ids.ts';
 import { isSupported, type ResourceFacts } from '../../observation/observation.ts';
 import type { DiagnosisContext, ReachableMember } from '../diagnosis-context.ts';
+import { getClusterView } from './cluster-view.ts';
 import { getEffectiveCount, hasReachedLeader } from './version-skew.ts';
 import { isRunning, servesDatabase, isReady } from '../../cluster/liveness.ts';
 import { isPending } from '../../cluster/freshness.ts';
@@ -82,8 +83,14 @@ function areCertificatesRead(node: ReachableMember): boolean {
   return clusterCertificate !== null || hasReachedLeader(node);
 }
 
-/** Crash-looping daemons listen for only a moment, so the result would change from one probe to the next. */
-function isConnected(node: ReachableMember): boolean {
+function isConnected(node: ReachableMember, context: DiagnosisContext): boolean {
+  // Reaching the leader does not make up for a failed test that only the load excuses.
+  const isInDoubt = getClusterView(context).doubtfulLinks.some(
+    (ends) =>
+      ends.some(({ member }) => member === node.member) && ends.some(({ facts }) => facts.overload !== undefined),
+  );
+  if (isInDoubt) return false;
+  // Crash-looping daemons listen for only a moment, so the result would change from one probe to the next.
   if (node.phase === 'crash-looping') return hasReachedLeader(node);
   const { ownAddress, peers } = node.facts.connectivity ?? {};
   const areAllConnected = ownAddress === 'present' && peers?.every(({ result }) => result === 'connected') === true;

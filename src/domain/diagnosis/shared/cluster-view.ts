@@ -33,10 +33,14 @@ export interface ClusterView {
   readonly leader: string | null;
   /** Between members that responded to the probe. A member's link to its own address is included. */
   readonly brokenLinks: readonly BrokenLink[];
+  /** The untested links between members that responded whose test got no answer, which a daemon or the load may explain. */
+  readonly doubtfulLinks: readonly (readonly [from: ReachableMember, to: ReachableMember])[];
   readonly getLinkState: (from: MemberName, to: MemberName) => LinkState;
 }
 
 type Link = Exclude<LinkState, 'broken'> | LinkFailure;
+
+const UNANSWERED: ReadonlySet<ConnectionResult> = new Set(['stalled', 'no-handshake', 'timed-out']);
 
 const VIEWS = new WeakMap<readonly MemberContext[], ClusterView>();
 
@@ -49,12 +53,16 @@ export function getClusterView(context: DiagnosisContext): ClusterView {
 function buildClusterView({ members, reached }: DiagnosisContext): ClusterView {
   const states = new Map<string, LinkState>();
   const brokenLinks: BrokenLink[] = [];
+  const doubtfulLinks: [ReachableMember, ReachableMember][] = [];
   for (const from of reached) {
     for (const peer of members) {
       const to = reached.find(({ member }) => member === peer.member);
       const link = to === undefined ? measureLink(from, peer, reached) : assessLink(from, to, reached);
       states.set(`${from.member} ${peer.member}`, typeof link === 'string' ? link : 'broken');
-      if (typeof link !== 'string' && to !== undefined) brokenLinks.push({ ...link, from, to });
+      if (to === undefined) continue;
+      if (typeof link !== 'string') brokenLinks.push({ ...link, from, to });
+      if (link === 'untested' && from !== to && UNANSWERED.has(findLinkTest(from, to).result))
+        doubtfulLinks.push([from, to]);
     }
   }
   const serving = reached.filter(isOnline);
@@ -62,6 +70,7 @@ function buildClusterView({ members, reached }: DiagnosisContext): ClusterView {
     serving,
     leader: findLeaderName(...serving),
     brokenLinks,
+    doubtfulLinks,
     getLinkState: (from, to) => states.get(`${from} ${to}`) ?? 'untested',
   };
 }
@@ -85,6 +94,18 @@ export function findPartition(context: DiagnosisContext): readonly (readonly Lin
   const names = memberNames(context.members);
   if (brokenLinks.every(({ from, to }) => from === to)) return null;
   return names.map((from) => names.map((to) => getLinkState(from, to)));
+}
+
+/** Includes the links to members that did not respond to the probe. */
+export function countBrokenLinks(context: DiagnosisContext): number {
+  const { getLinkState } = getClusterView(context);
+  const states = context.reached.flatMap((from) => context.members.map((to) => getLinkState(from.member, to.member)));
+  return states.filter((state) => state === 'broken').length;
+}
+
+/** Whether a test in this probe has connected to the member's cluster address. Its own test counts too. */
+export function hasAnsweredTest(to: MemberContext, reached: readonly ReachableMember[]): boolean {
+  return reached.some((from) => findLinkTest(from, to).result === 'connected');
 }
 
 /** A measurement outranks a log line, except for errors in TLS verification and authorization, which it cannot see. */
@@ -116,11 +137,10 @@ const MEASURED_ERRORS: Readonly<Record<Exclude<ConnectionResult, 'connected' | '
 function measureLink(from: ReachableMember, to: MemberContext, reached: readonly ReachableMember[]): Link {
   const { address, result } = findLinkTest(from, to);
   if (result === 'connected') return 'working';
-  if (result === 'unknown' || mayBeDaemonFault(result, from, to)) return 'untested';
+  if (result === 'unknown' || mayBeDaemonFault(result, from, to, reached)) return 'untested';
   const evidence: Evidence = apiEvidence(from, { shows: 'connection', address, result });
   // A handshake can need full packets too. It is the link that loses them if the daemon answers on another one.
-  const isHandshakeLost =
-    result === 'no-handshake' && reached.some((other) => findLinkTest(other, to).result === 'connected');
+  const isHandshakeLost = result === 'no-handshake' && hasAnsweredTest(to, reached);
   return { trouble: isHandshakeLost ? 'large-packets' : MEASURED_ERRORS[result], said: null, evidence };
 }
 
@@ -136,10 +156,21 @@ function findLinkTest(from: ReachableMember, to: MemberContext): { address: stri
  * A host refuses connections for a daemon that is down, and accepts them for one that is frozen or starved. Neither says
  * anything about the link. Once the backlog of a frozen daemon is full, its connections time out too.
  */
-function mayBeDaemonFault(result: ConnectionResult, from: ReachableMember, to: MemberContext): boolean {
+function mayBeDaemonFault(
+  result: ConnectionResult,
+  from: ReachableMember,
+  to: MemberContext,
+  reached: readonly ReachableMember[],
+): boolean {
   if (result === 'no-route' || result === 'unresolved') return false;
   const { facts } = to;
   if (result === 'timed-out') return facts?.connectivity?.self === 'timed-out' && to.phase === 'unknown';
   if (facts === null || !isReady(to)) return true;
-  return result !== 'refused' && (facts.overload !== undefined || from.facts.overload !== undefined);
+  return result !== 'refused' && mayBeStarved(from, to, reached);
+}
+
+/** Load explains a failed test only at an end that took part in no successful test. */
+function mayBeStarved(from: ReachableMember, to: MemberContext, reached: readonly ReachableMember[]): boolean {
+  if (to.facts?.overload !== undefined && !hasAnsweredTest(to, reached)) return true;
+  return from.facts.overload !== undefined && reached.every((peer) => findLinkTest(from, peer).result !== 'connected');
 }

@@ -2,16 +2,30 @@
 import { isOnline } from '../../cluster/liveness.ts';
 import type { Finding } from '../../finding/finding.ts';
 import { listSubjects } from '../../finding/subjects.ts';
-import { findKnownProblem, type ProblemId, toProblemKey } from '../../observation/known-problems.ts';
+import { findKnownProblem, type KnownLinks, type ProblemId, toProblemKey } from '../../observation/known-problems.ts';
 import type { DiagnosisContext, ReachableMember } from '../diagnosis-context.ts';
+import { countBrokenLinks } from './cluster-view.ts';
 
 /** After a lost leader or a repaired link, a daemon waits up to 30 s on its dead connection, and then finds the leader. */
 const SETTLING_MS = 60_000;
 
-/** Whether every probe for over a minute has shown the problem. */
-export function hasLasted({ observation: { known, endedAt } }: DiagnosisContext, id: ProblemId): boolean {
+/** Whether every probe for over a minute has shown the problem. The minute starts again when a link is repaired. */
+export function hasLasted(context: DiagnosisContext, id: ProblemId): boolean {
+  const { known, endedAt } = context.observation;
   const problem = findKnownProblem(known, id);
-  return problem?.lastSeenAt === null && endedAt - (problem.shownAgainAt ?? problem.since) >= SETTLING_MS;
+  if (problem?.lastSeenAt !== null || isLinkNewlyRepaired(context)) return false;
+  return endedAt - (problem.shownAgainAt ?? problem.since) >= SETTLING_MS;
+}
+
+export function isLinkNewlyRepaired(context: DiagnosisContext): boolean {
+  const { known, endedAt } = context.observation;
+  return endedAt - (advanceLinks(context, known?.links).repairedAt ?? -Infinity) < SETTLING_MS;
+}
+
+/** Dates a repair at the first probe that shows it, which is never before the repair itself. */
+export function advanceLinks(context: DiagnosisContext, before: KnownLinks | undefined): KnownLinks {
+  const broken = countBrokenLinks(context);
+  return { broken, repairedAt: broken < (before?.broken ?? 0) ? context.observation.endedAt : before?.repairedAt };
 }
 
 /** A record without a probe for this long is not being kept, as when the service is stopped and `status` runs at a shell. */
