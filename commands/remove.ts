@@ -12,7 +12,7 @@ export const remove = defineCommand({
     cluster: requiredArgument({ kind: 'cluster' }, "The member's cluster."),
     member: requiredArgument(
       { kind: 'member', mayBeUnconfigured: true },
-      'The dead member. It need not be in clusters.yaml.',
+      'The dead member, or one whose join has failed. It need not be in clusters.yaml.',
     ),
     'no-rescue': option(
       { kind: 'flag' },

@@ -89,6 +89,8 @@ const CEPH_COMMANDS_S = 60;
 const OVN_COMMANDS_S = 20;
 /** Allows for one restart of LXD, after which the settle time starts again. */
 const SETTLE_SLACK_S = 300;
+/** `delete-pending-row` makes six requests of up to 13 s each. */
+const PENDING_ROW_TIMEOUT_MS = 90_000;
 /** The last attempt of `remove-raft-entry` can begin just before its wait ends, and makes three requests. */
 const LAST_ATTEMPT_MS = 30_000;
 
@@ -489,6 +491,11 @@ export const STEP_TYPES: { readonly [K in StepKind]: StepType<StepParamsOf<K>> }
       node: formatRowId(rowId),
       records: recordsSha256,
     }),
+  },
+  'delete-pending-row': {
+    effect: 'idempotent',
+    timeoutMs: () => PENDING_ROW_TIMEOUT_MS,
+    buildArguments: ({ run, rowId }) => ({ run: requireRunId(run), node: formatRowId(rowId) }),
   },
   'remove-raft-entry': {
     effect: 'idempotent',

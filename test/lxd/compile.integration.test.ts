@@ -43,6 +43,7 @@ const STEP_PARAMS: readonly StepParams[] = [
   { kind: 'dump-database', run: RUN },
   { kind: 'rescue-instances', run: RUN, rowId: 3, instances: [4, 7], start: [4], withBackups: [7], waitS: 3600 },
   { kind: 'remove-member', run: RUN, rowId: 3, recordsSha256: 'a'.repeat(64), waitS: 1800 },
+  { kind: 'delete-pending-row', run: RUN, rowId: 4 },
   { kind: 'remove-raft-entry', address: '[fd00::3]:8443', waitS: 90 },
   { kind: 'reload', run: RUN, waitS: 30, kills: true },
   { kind: 'receive-file', run: RUN, file: 'database', from: 'm1' },

@@ -111,6 +111,57 @@ const MIXED = [
   recordEntry('image', 'ab'.repeat(32), { place: 'golden' }),
 ];
 
+describe('a pending row', () => {
+  const STANDALONE: Host = { facts: { clustered: false, nodes: null, raft: [] } };
+  const OUTSIDE_RAFT: Host = { facts: { raft: buildRaft('voter', 'voter') } };
+  const failed = { row: { m3: { ...LONG_SILENT, state: 'pending' } } } as const;
+  const observation = observe(STANDALONE, OUTSIDE_RAFT, failed);
+
+  test.for([
+    ['runs a standalone daemon', observation],
+    ['is standalone again, but left a raft entry', observe(STANDALONE, {}, failed)],
+    ['is not configured', withoutM3(observation)],
+    ['got into the raft configuration and is off', observe(SILENT, {}, failed)],
+  ])('is deleted if its host %s', ([, observed]) => {
+    const result = plan({ observation: observed });
+    expect(listStages(result)).toEqual(['dump-database m1', 'delete-pending-row m1 gated', 'remove-raft-entry m1 m2']);
+    expect(findCalls(result, 'delete-pending-row')).toMatchObject([{ rowId: 3 }]);
+  });
+
+  test.for<readonly [string, State, string]>([
+    [
+      'its join is recent',
+      { observation: observe(SILENT, {}, { row: { m3: { state: 'pending' } } }) },
+      'removal-pending',
+    ],
+    ['it owns records', { observation, entries: MIXED }, 'pending-has-records'],
+    [
+      'its host is a raft node that answers',
+      { observation: withoutM3(observe(SILENT, {}, failed)), port: 'answers' },
+      'port',
+    ],
+    [
+      'its running host is clustered',
+      { observation: observe({ daemon: 'waiting' }, OUTSIDE_RAFT, failed) },
+      'lxd-running',
+    ],
+    ['only a plain probe was made', { observation, input: { maintenance: undefined } }, 'removal-not-read'],
+  ])('stays if %s', ([, state, reason]) => {
+    expect(listReasons(plan(state))).toEqual([reason]);
+  });
+
+  test('closes the gate once its join has finished', () => {
+    const { operation, stages } = requirePlan(plan({ observation }));
+    const checkGate = (state: State) =>
+      listReasons({
+        kind: 'refusal',
+        reasons: checkStageGate(buildInput(state), operation, stages[1].gate, requireMemberName('m1')),
+      });
+    expect(checkGate({ observation })).toEqual([]);
+    expect(checkGate({})).toEqual(['member-rejoined']);
+  });
+});
+
 describe('the plan', () => {
   test('dumps the database, rescues, removes and cleans up, and locks only the survivors', () => {
     const result = plan({ entries: MIXED });
@@ -301,7 +352,6 @@ describe('refusals', () => {
       { observation: observe(SILENT, { facts: { disk: { databaseBytes: 9, freeBytes: 9 } } }) },
       'disk-low',
     ],
-    ['a pending row', { observation: observe(SILENT, {}, { row: { m3: { state: 'pending' } } }) }, 'removal-pending'],
     [
       'an sshd that is booting',
       { observation: observe({ reach: { ...SILENT.reach, sign: 'host-key' } }) },

@@ -1,11 +1,20 @@
 /** What Lockstep says and advises about hosts that are outside the cluster, or that form a second one. */
+import { MEMBER_NAME_PATTERN, requireMemberName } from '../../domain/common/ids.ts';
 import { listFences } from '../../domain/diagnosis/shared/fence.ts';
 import { isClusterOperational } from '../../domain/diagnosis/shared/version-skew.ts';
 import type { FindingData } from '../../domain/finding/finding-kinds.ts';
 import type { MembershipParams } from '../../domain/finding/kinds/membership.ts';
 import { findHostLife } from '../../domain/maintenance/signs-of-life.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
-import { buildPart, draftFix, draftManual, draftSymptom, type Members, type StepDraft } from '../shared/step-drafts.ts';
+import {
+  buildPart,
+  draftFix,
+  draftManual,
+  draftSymptom,
+  type Members,
+  type StepDraft,
+  type Subject,
+} from '../shared/step-drafts.ts';
 import { runOn } from '../../procedures/shared/manual-commands.ts';
 import type { PlannerContext } from '../../procedures/shared/planner-context.ts';
 import { formatReported, inflect, joinSentences, listTruncated, plural, quoteOutput } from '../../text/grammar.ts';
@@ -88,18 +97,7 @@ export const MEMBERSHIP_ADVICE: AdviceTable<keyof MembershipParams> = {
   },
   'member-pending': {
     describe: formatPending,
-    steps: ({ members, product, says: { failed } }) => {
-      if (failed === undefined) {
-        const text = 'Wait for the join to finish, which takes a few minutes at most';
-        return { ...draftManual('fix-membership', members, text), limit: {} };
-      }
-      const commands = failed.rows.map(({ id }) => ({ of: 'delete-pending-row', id }) as const);
-      const text = `Delete the pending ${inflect(commands.length, 'row', 'rows')} on ${failed.via}`;
-      return {
-        ...draftFix('fix-membership', members, text, runOn([failed.via], ...commands)),
-        choices: [buildPart(`To join again, reinstall ${product} on that host and use a new token`, [])],
-      };
-    },
+    steps: draftPendingRepair,
   },
   'member-removed': {
     describe: ({ members }, pkg) => {
@@ -184,9 +182,35 @@ function draftReplacement(context: PlannerContext, members: Members, isIdentifie
   return isIdentified ? fence : { ...draftManual('edit-configuration', members, CHECK_HOST), choices };
 }
 
+function draftPendingRepair(
+  { members, product, says: { failed } }: Subject<'member-pending'>,
+  context: PlannerContext,
+): StepDraft {
+  if (failed === undefined) {
+    const text = 'Wait for the join to finish, which takes a few minutes at most';
+    return { ...draftManual('fix-membership', members, text), limit: {} };
+  }
+  const { rows, via } = failed;
+  const names = rows
+    .filter(({ name }) => formatReported(name) === name && MEMBER_NAME_PATTERN.test(name))
+    .map(({ name }) => requireMemberName(name));
+  const groups = context.reached.find(({ member }) => member === via)?.facts.program?.groups;
+  if (names.length === rows.length && groups?.includes('disaster') !== false) {
+    const text = `Remove the pending ${inflect(rows.length, 'row', 'rows')} of ${listTruncated(names)}${rows.length > 1 ? ', one at a time' : ''}`;
+    return { ...draftRemoval(names), text };
+  }
+  // The name is no plain word that a suggested command can hold, or the member does not allow `remove`.
+  const commands = rows.map(({ id }) => ({ of: 'delete-pending-row', id }) as const);
+  const text = `Delete the pending ${inflect(rows.length, 'row', 'rows')} on ${via}`;
+  return {
+    ...draftFix('fix-membership', members, text, runOn([via], ...commands)),
+    choices: [buildPart(`To join again, reinstall ${product} on that host and use a new token`, [])],
+  };
+}
+
 function formatPending({ members, says: { failed } }: FindingData<'member-pending'>, pkg: Packaging): FindingText {
   const effects =
-    `${pkg.product} ignores that row when it compares versions, and Lockstep does not change the table while the row is pending. ` +
+    `${pkg.product} ignores that row when it compares versions, and Lockstep changes no version while the row is pending. ` +
     `${pkg.product} does not list a pending member, and rejects another join with the same name or address.`;
   if (failed === undefined) {
     return {

@@ -63,5 +63,6 @@ export const GROUP_BY_STEP: Readonly<Record<StepKind, StepGroup | 'any'>> = {
   'dump-database': 'any',
   'rescue-instances': 'disaster',
   'remove-member': 'disaster',
+  'delete-pending-row': 'disaster',
   'remove-raft-entry': 'disaster',
 };

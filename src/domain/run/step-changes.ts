@@ -60,6 +60,7 @@ const CHANGE_BY_STEP: Readonly<Record<StepKind, Change | 'own-report' | null>> =
   'dump-database': 'dump',
   'rescue-instances': 'rescued',
   'remove-member': 'removed',
+  'delete-pending-row': 'removed',
   'remove-raft-entry': 'removed',
 };
 

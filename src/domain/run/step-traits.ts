@@ -34,6 +34,7 @@ const STEP_TRAITS: Readonly<Record<StepKind, StepTraits>> = {
   'update-certificate': { effect: 'daemon', repair: 'certificate' },
   'install-certificate': { effect: 'daemon', repair: 'certificate' },
   'remove-member': { effect: null, repair: 'removal' },
+  'delete-pending-row': { effect: null, repair: 'removal' },
   'remove-raft-entry': { effect: null, repair: 'removal' },
   'hold-refreshes': NEUTRAL,
   'release-hold': NEUTRAL,

@@ -57,15 +57,22 @@ function findReasonWithoutReports({ heartbeats, offlineThresholdMs }: PlannerCon
   return { code: 'probe-incomplete', says: { of: isStalled ? 'heartbeats-stalled' : 'removal-not-read', member } };
 }
 
-/** Requires every survivor's report, and refuses if one of them has heard from the member or can connect to it. */
-function guardPeersSilent(context: PlannerContext, subject: RemovalSubject): readonly Reason[] {
-  const { member, address, survivors } = subject;
-  const unread = survivors.flatMap(({ member: reader }): readonly Reason[] => {
+/** Requires every survivor's report. */
+export function guardReports(context: PlannerContext, { member, survivors }: RemovalSubject): readonly Reason[] {
+  if (context.input.maintenance === undefined)
+    return [{ code: 'probe-incomplete', says: { of: 'removal-not-read', member } }];
+  return survivors.flatMap(({ member: reader }): readonly Reason[] => {
     const removal = context.input.maintenance?.find((one) => one.member === reader)?.removal;
     if (removal?.ok === true) return [];
     const error = removal?.error ?? '';
     return [{ code: 'probe-incomplete', says: { of: 'removal-unread', member, reader, error } }];
   });
+}
+
+/** Refuses if a survivor has heard from the member or can connect to it. */
+function guardPeersSilent(context: PlannerContext, subject: RemovalSubject): readonly Reason[] {
+  const { member, address } = subject;
+  const unread = guardReports(context, subject);
   if (unread.length > 0 || address === null) return unread;
   const answered = listPortReaders(context, subject, 'answers');
   const untested = listPortReaders(context, subject, 'unknown');

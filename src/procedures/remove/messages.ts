@@ -85,6 +85,8 @@ function describeRemoval(plan: Plan, { members, details }: PlannedOperation<'rem
   const member = members.join();
   const { rowId, address, via, rescued, lost } = details;
   const dump = `${pkg.commonDir}/lockstep/${plan.run ?? 'RUN'}/global.sql`;
+  const dumpNote = `The dump is ${dump} on ${via}. It contains secrets, and stays until it is deleted by hand.`;
+  if (details.isPending) return { ...describePendingRemoval(member, details), details: [dumpNote] };
   const isCut = [...lost.map(({ names }) => names), rescued].some(({ length }) => length > MAX_DETAILED_NAMES);
   const rescues = formatRescues(rescued, listTruncated);
   return {
@@ -111,8 +113,22 @@ function describeRemoval(plan: Plan, { members, details }: PlannedOperation<'rem
         : [
             `${pkg.product} also deletes the certificate and the settings of ${member} (${address}). It erases no data.`,
           ]),
-      `The dump is ${dump} on ${via}. It contains secrets, and stays until it is deleted by hand.`,
+      dumpNote,
     ],
+  };
+}
+
+function describePendingRemoval(member: string, { via }: Details): Omit<Impact, 'details'> {
+  return {
+    consequences: {
+      lost: 'No instance, volume or image.',
+      check: `Make sure that the join of ${member} is no longer running.`,
+    },
+    action: `Delete the pending row that the failed join of ${member} has left in the nodes table.`,
+    downtime: 'None.',
+    instances: 'Not affected.',
+    rollback: `None, but ${member} can try to join again. ${via} keeps a dump of the database.`,
+    warnings: [],
   };
 }
 
@@ -192,7 +208,14 @@ function listWarnings({ abandoned, remaining, offline, rowId }: Details, pkg: Pa
   ];
 }
 
-function formatResult(member: string, { rescued, lost, via, isConfigured, isHandedOver, hasOvn }: Details): string {
+function formatResult(member: string, details: Details): string {
+  const { rescued, lost, via, isConfigured, isHandedOver, hasOvn } = details;
+  if (details.isPending) {
+    return joinSentences(
+      `Before ${member} joins again with a new token, remove its server certificate from the trust store if that still lists it.`,
+      isConfigured ? 'If it is not to join, delete it from clusters.yaml.' : null,
+    );
+  }
   const started = rescued.filter(({ after }) => after === 'started').map(formatMove);
   const stopped = rescued.filter(({ after }) => after !== 'started').map(formatMove);
   const moves = joinSentences(
@@ -242,6 +265,7 @@ export function getRemovalReasons(pkg: Packaging): Readonly<Record<string, strin
       "the dead member's host refuses connections, so it may still run the instances; power it off and retry",
     'member-answers': "the dead member's cluster port answers, so it is not dead",
     'member-gone': 'the dead member is no longer in the nodes table',
+    'member-joined': 'the member has finished joining, so its row was not deleted',
     'member-heartbeat': 'the dead member has a recent heartbeat, so it is not dead',
     'no-dump': 'this run has no intact dump of the database, so the member was not removed',
     'port-unknown': "the dead member's cluster port could not be tested, which needs curl",
@@ -297,8 +321,10 @@ export const REMOVAL_REFUSALS: RefusalMessages<keyof RemovalRefusals> = {
       `Its members are ${listTruncated(members)}.`,
       orphans.length === 0 ? null : `To remove a leftover raft entry, name it as ${listTruncated(orphans, 'or')}.`,
     ),
-  'removal-pending': ({ member }, pkg) =>
-    `${member} never finished joining, and ${pkg.product}'s API cannot remove a pending member. Delete its row from the nodes table with ${pkg.admin} sql global.`,
+  'removal-pending': ({ member }) =>
+    `${member} may still be joining. Its pending row can be removed once the join has failed, after 10 min at most.`,
+  'pending-has-records': ({ member }) =>
+    `${member} is marked as pending, but has instances, volumes or other records, which a failed join does not leave. Find out who has changed its row in the nodes table.`,
   'removal-host-answers': ({ member }) =>
     `${member} now reacts to connections, so its host may be on. Power it off and retry, or abort and plan again to move its instances without starting them.`,
   'too-many-records': ({ member, limit }, pkg) =>

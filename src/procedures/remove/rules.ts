@@ -1,7 +1,7 @@
 /**
  * The operation `remove` takes a dead member out of the cluster: it dumps the database, moves the instances on shared
  * storage, removes the member by force, and cleans up its raft entry. Of a member without a row, only that entry is left
- * to remove.
+ * to remove. Of a failed join, it deletes the pending row.
  */
 import { editDistance } from '../../domain/common/edit-distance.ts';
 import { memberNames, type MemberName } from '../../domain/common/ids.ts';
@@ -20,6 +20,7 @@ import { buildInstalledTargets } from '../shared/targets.ts';
 import { getRebootSettings, requireOnlyMember } from '../shared/evacuation.ts';
 import { guardDead, guardSurvivors, listPortReaders, toSurvivorContext } from './guards.ts';
 import { assessLosses, type Losses } from './losses.ts';
+import { guardFailedJoin, guardStillPending } from './pending.ts';
 import { findRemovalFacts, findSubject, listOrphans, nameOrphan, type RemovalSubject } from './subject.ts';
 import { verifyRemoval } from './verify.ts';
 import { isPending } from '../../domain/cluster/freshness.ts';
@@ -60,9 +61,8 @@ function findBlockers(context: PlannerContext, request: RemoveRequest): readonly
   const unavailable = guardSurvivors(context, subject);
   if (unavailable.length > 0) return unavailable;
   if (address === null) return [refuseUnknownMember(context, subject)];
-  if (isPending(row)) return [{ code: 'member-pending', says: { of: 'removal-pending', member } }];
-  const alive = guardDead(context, subject);
-  if (alive.length > 0) return alive;
+  const blockers = isPending(row) ? guardFailedJoin(context, subject) : guardDead(context, subject);
+  if (blockers.length > 0) return blockers;
   const { via, facts, losses } = assessRemoval(context, request);
   if (facts.records.length > MAX_MEMBER_RECORDS) {
     return [{ code: 'strategy-not-available', says: { of: 'too-many-records', member, limit: MAX_MEMBER_RECORDS } }];
@@ -133,9 +133,9 @@ function suggest(context: PlannerContext, request: RemoveRequest, reasons: reado
     if (says.sign.kind === 'heartbeat' && reasons.length === 1) return wait;
     return { hint: 'fence', command: again };
   }
-  if (says.of === 'removal-unread' || says.of === 'heartbeats-stalled') return wait;
+  if (['removal-unread', 'heartbeats-stalled', 'removal-pending'].includes(says.of)) return wait;
   if (says.of === 'port-untested') return { hint: 'missing', command: buildNextCommand('doctor', cluster) };
-  return ['removal-pending', 'too-many-records', 'too-many-rescues'].includes(says.of)
+  return ['pending-has-records', 'too-many-records', 'too-many-rescues'].includes(says.of)
     ? { hint: 'fix', command: buildNextCommand('status', cluster) }
     : null;
 }
@@ -175,6 +175,14 @@ function buildStages(context: PlannerContext, request: RemoveRequest): readonly 
     paramsFor: () => ({ kind: 'remove-raft-entry', address: recordedAs, waitS: RAFT_WAIT_S }),
   };
   if (row === null) return [dump, { ...cleanUp, gate }];
+  if (isPending(row)) {
+    const deletion: StageDraft = {
+      members: [via],
+      paramsFor: () => ({ kind: 'delete-pending-row', run, rowId: row.id }),
+      gate,
+    };
+    return [dump, deletion, cleanUp];
+  }
   const { rescues, recordsSha256 } = losses;
   const rescue: StageDraft = {
     members: survivors.filter((one) => rescues.some(({ to }) => to === one.member)),
@@ -214,7 +222,8 @@ function describeRemoval(context: PlannerContext, request: RemoveRequest): Remov
     abandoned: losses.abandoned,
     lost: losses.lost,
     host: removal.host,
-    ...(row !== null && facts.isMicroCloud ? { isHandedOver: true } : {}),
+    ...(isPending(row) && { isPending: true }),
+    ...(row !== null && !isPending(row) && facts.isMicroCloud ? { isHandedOver: true } : {}),
     ...(context.reached.some((one) => one.facts.networks?.some(({ isOvn }) => isOvn)) && { hasOvn: true }),
     isConfigured: hosts.length > 0,
     remaining: others.length,
@@ -244,6 +253,7 @@ function checkGate(
   if (subject.row !== null && subject.row.id !== details.rowId) {
     return [{ code: 'member-not-dead', says: { of: 'member-rejoined', member } }];
   }
+  if (details.isPending) return guardStillPending(context, subject);
   const alive = guardDead(context, subject);
   if (alive.length > 0 || check !== 'host-silent' || details.host === 'rejecting') return alive;
   return refuseIf(classifyHost(context, subject) === 'rejecting', 'member-not-dead', {

@@ -118,6 +118,8 @@ export function formatStepTypeTitle(strategy: RunType, call: StepParams, pkg: Pa
       return 'Move the instances on shared storage';
     case 'remove-member':
       return 'Remove the member by force';
+    case 'delete-pending-row':
+      return 'Delete the pending row';
     case 'remove-raft-entry':
       return 'Remove any leftover raft entry';
     case 'healing-back':

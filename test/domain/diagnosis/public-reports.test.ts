@@ -228,7 +228,7 @@ testFaults('public reports', [
     'canonical/lxd#6313: a join was interrupted',
     { members: threeMemberSpecs({}, { m3: STANDALONE }), row: { m3: { state: 'pending', ...SILENT } } },
     ['warning member-pending m3'],
-    /^(?!.*reinstalled on).*Delete the pending row/s,
+    /^(?!.*reinstalled on).*Remove the pending row of m3: remove prod m3/s,
   ],
   [
     'canonical/lxd#5434: a failed join leaves two voters, and one is reinstalled',

@@ -289,6 +289,35 @@ test('removes a raft entry that has lost its row and its name', async () => {
   await expectOnlyMembers(['m1', 'm2']);
 });
 
+test('deletes the pending row of a failed join, but not while the join may be running', async () => {
+  const [schema, api, architecture] = await Promise.all(
+    ['schema', 'api_extensions', 'arch'].map(async (column) =>
+      Number(await select('m1', column, 'nodes WHERE id = 1')),
+    ),
+  );
+  const address = `${lab.place.net}.9:8443`;
+  const join = { name: 'm9', address, schema, api, architecture, storage_pools: [{ name: 'local', driver: 'dir' }] };
+  // This is the first request of a joining daemon, and only the leader accepts it.
+  for (const member of ALL)
+    await lab.sh(member, `lxc query -X POST -d '${JSON.stringify(join)}' /internal/cluster/accept`);
+  expect(await select('m1', 'name', 'nodes WHERE state = 1')).toEqual(['m9']);
+  expect(listRefusals(await runConsole(asAlice('remove lab m9')))).toEqual(['member-pending']);
+
+  await runSql('m1', "UPDATE nodes SET heartbeat = datetime('now', '-1 hour') WHERE name = 'm9'");
+  await runSql(
+    'm1',
+    "INSERT INTO nodes_config (node_id, key, value) SELECT id, 'user.a', 'b' FROM nodes WHERE state = 1",
+  );
+  const pids = await readMemberPids(lab, ALL);
+  const end = await runWithKills(await requestRemoval('m9'), atStep('delete-pending-row', ...UNTIL_SENT.slice(1)));
+  expectState(end, 'succeeded');
+  await expectOnlyMembers(ALL);
+  expect(await select('m1', 'key', "nodes_config WHERE key = 'user.a'")).toEqual([]);
+  expect(await readMemberPids(lab, ALL)).toEqual(pids);
+  const { findings } = requireLastData(await runConsole(asAlice('status lab')), 'status');
+  expect(findings.filter(({ severity }) => severity !== 'info')).toEqual([]);
+});
+
 test('removes both dead members after a quorum recovery', async () => {
   await Promise.all(ALL.map((member) => createInstance(`on-${member}`, member)));
   const [before] = await readMemberPids(lab, ['m1']);

@@ -171,7 +171,7 @@ const ANSWERS: Readonly<Record<string, Answer>> = {
   'incus2063-pending-for-days': {
     findings: ['warning member-pending '],
     says: [/join of m4 has failed.*pending for 3 d/, /^(?!.*(?:still joining|Wait))/],
-    next: /^Delete the pending row on m1: .*WHERE id=4 AND state=1/,
+    next: /^Remove the pending row of m4: remove \w+ m4$/,
   },
   'incus2976-healing-stops-the-leaders-networks': {
     findings: ['warning member-unreachable m3', 'warning member-evacuated m3', 'warning healing-stopped-networks m1'],

@@ -30,5 +30,7 @@ export type RemovalStepParams =
       readonly recordsSha256: string;
       readonly waitS: number;
     }
+  /** Delete the row of a failed join, provided that it is still pending and owns no records. */
+  | { readonly kind: 'delete-pending-row'; readonly run: RunId; readonly rowId: number }
   /** Remove an address without a row from the raft configuration, and wait up to `waitS` until the member knows it. */
   | { readonly kind: 'remove-raft-entry'; readonly address: string; readonly waitS: number };

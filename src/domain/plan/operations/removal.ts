@@ -35,6 +35,8 @@ export interface RemoveTypes {
     readonly isConfigured: boolean;
     /** The run only dumps and rescues. MicroCloud has to remove the member, because its other services list it too. */
     readonly isHandedOver?: true;
+    /** The member never finished joining, so the run deletes its pending row. */
+    readonly isPending?: true;
     readonly hasOvn?: true;
     /** The number of members afterward. */
     readonly remaining: number;
@@ -66,7 +68,9 @@ export interface RemovalRefusals {
     readonly orphans: readonly string[];
     readonly closest?: string;
   };
+  /** The join is too recent to count as failed. */
   'removal-pending': { readonly member: MemberName };
+  'pending-has-records': { readonly member: MemberName };
   'removal-host-answers': { readonly member: MemberName };
   'too-many-records': { readonly member: MemberName; readonly limit: number };
   'too-many-rescues': { readonly member: MemberName; readonly target: MemberName; readonly limit: number };

@@ -87,9 +87,19 @@ test.each([
     members: threeMemberSpecs({}, { m3: { facts: { clustered } } }),
     row: { m3: { state: 'pending', ...silentFor(seconds) } },
   };
-  expect(requireSingleFinding(spec, 'member-pending').next.includes('DELETE FROM nodes WHERE id=3 AND state=1')).toBe(
-    hasFailed,
-  );
+  expect(requireSingleFinding(spec, 'member-pending').next.startsWith('Remove the pending row of m3')).toBe(hasFailed);
+});
+
+test.each([
+  ['its name is no plain word', { name: 'a; b' }, []],
+  ['the members do not allow a removal', {}, ['service']],
+])('gives the statement that deletes a pending row if %s', (_, row, groups) => {
+  const program = { uid: 0, code: 'a'.repeat(64), isCurrent: true, groups: groups.length > 0 ? groups : null };
+  const spec = {
+    members: threeMemberSpecs({ facts: { program } }),
+    row: { m3: { state: 'pending', ...silentFor(3600), ...row } },
+  };
+  expect(requireSingleFinding(spec, 'member-pending').next).toContain('DELETE FROM nodes WHERE id=3 AND state=1');
 });
 
 test.each([
