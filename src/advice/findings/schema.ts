@@ -96,8 +96,12 @@ function draftUpgrade({ members, says }: Subject<'schema-newer'>, context: Plann
       'upgrade',
       to === null ? {} : { to },
     );
-  if (to === null) return draftManual('change-version', members, text);
-  const draft = draftManual('change-version', members, `${text}. To check a version first, run`);
+  const why = context.pkg.hasSnapd
+    ? 'does not change a snap that cannot open the database'
+    : 'is blocked by another problem';
+  const byHand = `${text}. Do that by hand, because Lockstep's upgrade command ${why}`;
+  if (to === null) return draftManual('change-version', members, byHand);
+  const draft = draftManual('change-version', members, `${byHand}. To check a version first, run`);
   return withTypedCommand(context, draft, 'check', { to });
 }
 
