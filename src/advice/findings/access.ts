@@ -56,9 +56,7 @@ export const ACCESS_ADVICE: AdviceTable<keyof AccessParams> = {
           answering === undefined
             ? null
             : `The other members can still connect to ${pkg.product} on ${listTruncated(answering.members)}, so that host is up.`,
-          longGone === null
-            ? null
-            : `The next upgrade would wait for ${listTruncated(longGone.members)}. Once a host is known to be off, its instances on shared storage can be moved to ${longGone.target}.`,
+          ...formatLongAbsence(longGone),
           isEverybody ? null : `The other findings cover only the reachable members.`,
         ),
       };
@@ -190,6 +188,19 @@ export const ACCESS_ADVICE: AdviceTable<keyof AccessParams> = {
     steps: draftProgramUpdate,
   },
 };
+
+/** The other members ignore an evacuated member when they compare versions. */
+function formatLongAbsence(longGone: AccessParams['member-unreachable']['longGone']): readonly (string | null)[] {
+  if (longGone === null) return [];
+  const { members, target, evacuated = [], empty = [] } = longGone;
+  const awaited = members.filter((member) => !evacuated.includes(member));
+  return [
+    awaited.length === 0 ? null : `The next upgrade would wait for ${listTruncated(awaited)}.`,
+    empty.length === members.length
+      ? null
+      : `Once a host is known to be off, its instances on shared storage can be moved to ${target}.`,
+  ];
+}
 
 function formatAnsweringHosts(
   members: readonly string[],

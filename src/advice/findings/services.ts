@@ -33,7 +33,7 @@ export const SERVICES_ADVICE: AdviceTable<keyof ServicesParams> = {
     steps: draftCephRepair,
   },
   'ovn-degraded': {
-    describe: ({ says: { databases, servers, missing, hasQuorum, isSilent } }) => {
+    describe: ({ says: { databases, servers, missing, hasQuorum, isSilent, lostOn } }) => {
       if (isSilent === true) {
         return {
           name: `No server of OVN's ${listTruncated(databases)} ${inflect(databases.length, 'database', 'databases')} answers`,
@@ -44,7 +44,7 @@ export const SERVICES_ADVICE: AdviceTable<keyof ServicesParams> = {
       return hasQuorum
         ? {
             name: `OVN's ${listTruncated(databases)} ${inflect(databases.length, 'database is', 'databases are')} degraded`,
-            details: `${missing} of ${servers} servers ${inflect(missing, 'is', 'are')} lost`,
+            details: `${missing} of ${servers} servers ${inflect(missing, 'is', 'are')} lost${lostOn === undefined ? '' : `, on ${listTruncated(lostOn)}`}`,
             cause: 'The remaining servers have a quorum, so OVN works, but it tolerates fewer failures.',
           }
         : {
@@ -53,12 +53,12 @@ export const SERVICES_ADVICE: AdviceTable<keyof ServicesParams> = {
               'No server on the members knows a leader. Existing traffic continues, but instances on OVN networks cannot start or move.',
           };
     },
-    steps: ({ says: { via, databases } }) =>
-      draftManual(
-        'investigate',
-        [via],
-        `Check that all of OVN's ${listTruncated(databases)} database servers are running and can reach each other`,
-      ),
+    steps: ({ says: { via, databases, lostOn } }) => {
+      const check = `all of OVN's ${listTruncated(databases)} database servers are running and can reach each other`;
+      return lostOn === undefined
+        ? draftManual('investigate', [via], `Check that ${check}`)
+        : draftManual('investigate', lostOn, `Starting on ${listTruncated(lostOn)}, check that ${check}`);
+    },
   },
   'microcloud-skew': {
     describe: ({ members, says: { snap, versions } }) => ({

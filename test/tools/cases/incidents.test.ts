@@ -246,9 +246,19 @@ const ANSWERS: Readonly<Record<string, Answer>> = {
     next: /--show-log db3/,
     posted: /could not start db3 on m3: “(?![^”]*GPU)/,
   },
+  'ovn-server-is-stopped-on-m2': {
+    findings: ['warning ovn-degraded '],
+    says: [/northbound database is degraded: 1 of 3 servers is lost, on m2 /],
+    next: /^Starting on m2, check that all of OVN's northbound database servers are running/,
+  },
+  'incus3996-evacuated-and-switched-off': {
+    findings: ['warning member-unreachable m4', 'warning member-evacuated m4'],
+    says: [/^m4 is down/, /^(?!.*(?:upgrade would wait|can be moved))/],
+    next: /^Check the power and network of m4/,
+  },
   'microcloud272-host-dead': {
     findings: ['warning member-unreachable m2'],
-    says: [/no heartbeat for 3 h/, /next upgrade would wait for m2/],
+    says: [/no heartbeat for 3 h/, /next upgrade would wait for m2/, /can be moved to m1/],
     next: /^Check the power and network of m2\. Only if m2 is gone for good: remove prod m2$/,
   },
 };

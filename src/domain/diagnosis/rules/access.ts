@@ -78,9 +78,6 @@ function checkUnreachable(context: DiagnosisContext): readonly Finding[] {
       !listPeerResults(context, node).includes('refused'),
   );
   const gone = affected.filter((node) => !answering.includes(node) && (findSilenceMs(node) ?? 0) >= LONG_GONE_MS);
-  const target = context.reached.find((node) => isOnline(node) && node.liveRow?.state === 'created');
-  const longGone =
-    gone.length === 0 || target === undefined ? null : { members: memberNames(gone), target: target.member };
   return reportIfAny(affected, {
     kind: 'member-unreachable',
     says: {
@@ -88,12 +85,30 @@ function checkUnreachable(context: DiagnosisContext): readonly Finding[] {
       heard,
       ...(alive.length > 0 && { alive: memberNames(alive) }),
       ...(down.length > 0 && { down: memberNames(down) }),
-      longGone,
+      longGone: describeLongGone(context, gone),
       ...(answering.length > 0 && { answering: { members: memberNames(answering), isStopping } }),
     },
     severity: getOutageSeverity(context),
     evidence: [...affected.map(sshEvidence), ...affected.flatMap((node) => heartbeatEvidence(context, node, null))],
   });
+}
+
+function describeLongGone(
+  { reached }: DiagnosisContext,
+  gone: readonly MemberContext[],
+): AccessParams['member-unreachable']['longGone'] {
+  const target = reached.find((node) => isOnline(node) && node.liveRow?.state === 'created');
+  if (gone.length === 0 || target === undefined) return null;
+  const evacuated = memberNames(gone.filter(({ liveRow }) => liveRow?.state === 'evacuated'));
+  const empty = memberNames(gone).filter((name) =>
+    target.facts.records?.some(({ member, names }) => member === name && names.length === 0),
+  );
+  return {
+    members: memberNames(gone),
+    target: target.member,
+    ...(evacuated.length > 0 && { evacuated }),
+    ...(empty.length > 0 && { empty }),
+  };
 }
 
 function hasHeartbeatSinceFailure(context: DiagnosisContext, node: MemberContext): boolean {

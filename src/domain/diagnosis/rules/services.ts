@@ -1,7 +1,7 @@
 /** The rules for Ceph, OVN and the other snaps of a MicroCloud. */
-import { hasCephAnswer, hasOvnAnswer, OVN_DATABASES } from '../../cluster/services.ts';
+import { hasCephAnswer, hasOvnAnswer, isOvnUninstalled, OVN_DATABASES } from '../../cluster/services.ts';
 import { groupBy, listOutliers } from '../../common/group-by.ts';
-import { memberNames } from '../../common/ids.ts';
+import { type MemberName, memberNames } from '../../common/ids.ts';
 import { toSingleLine } from '../../common/truncate.ts';
 import type { FindingData } from '../../finding/finding-kinds.ts';
 import { createFinding, type Finding, type Severity } from '../../finding/finding.ts';
@@ -112,20 +112,24 @@ function checkOvn(context: DiagnosisContext): readonly Finding[] {
   if (faults.length === 0) return OVN_DATABASES.some(isExcused) ? [reportExcuse('ovn')] : [];
   return groupBy(faults, ({ severity, isSilent }) => `${severity} ${isSilent}`).flatMap((group) => {
     if (group[0] === undefined) return [];
-    const { name: _name, subject: _subject, severity, ...says } = group[0];
+    const { name: _name, subject: _subject, lostOn: _lostOn, severity, ...says } = group[0];
+    const lostOn = memberNames(context.members).filter((member) =>
+      group.some((fault) => fault.lostOn?.includes(member)),
+    );
+    const databases = group.map(({ name }) => name);
     // Silent servers have no quorum either, so the return of the first one is not a new problem.
     const subjects = new Set(
       group.flatMap(({ name, subject }) => (severity === 'critical' ? [name, subject] : subject)),
     );
     return createFinding(
-      { kind: 'ovn-degraded', members: [], says: { ...says, databases: group.map(({ name }) => name) } },
+      { kind: 'ovn-degraded', members: [], says: { ...says, databases, ...(lostOn.length > 0 && { lostOn }) } },
       { severity, subjects: [...subjects].map((subject) => ({ member: null, subject })), evidence: [] },
     );
   });
 }
 
-function findLostServers({ reached }: DiagnosisContext, name: OvnQuorum['name']): OvnFault | null {
-  const views = reached.flatMap(({ member, facts }) =>
+function findLostServers(context: DiagnosisContext, name: OvnQuorum['name']): OvnFault | null {
+  const views = context.reached.flatMap(({ member, facts }) =>
     (facts.ovn ?? []).flatMap((view) => (view.name === name ? { member, ...view } : [])),
   );
   const lost = views.filter(({ hasLeader }) => !hasLeader);
@@ -134,7 +138,24 @@ function findLostServers({ reached }: DiagnosisContext, name: OvnQuorum['name'])
   if (first === undefined || missing === 0) return null;
   const hasQuorum = lost.length < views.length;
   const severity = hasQuorum ? 'warning' : 'critical';
-  return { name, subject: name, severity, via: first.member, servers: first.servers, missing, hasQuorum };
+  const leaderless = hasQuorum ? memberNames(lost) : [];
+  const lostOn = [...leaderless, ...listDeadServers(context, name, first.servers - views.length)];
+  return { name, subject: name, severity, via: first.member, servers: first.servers, missing, hasQuorum, lostOn };
+}
+
+/**
+ * Installing OVN creates a database on hosts that never run its server. So a stopped server is named only if no other
+ * member could be one of the `unanswered` servers.
+ */
+function listDeadServers(
+  { members }: DiagnosisContext,
+  name: OvnQuorum['name'],
+  unanswered: number,
+): readonly MemberName[] {
+  const candidates = members.filter((node) => !hasOvnAnswer(node, name) && !isOvnUninstalled([node], name));
+  const dead: readonly (OvnServerState | undefined)[] =
+    candidates.length <= unanswered ? ['refused', 'timed-out', 'stopped'] : ['refused', 'timed-out'];
+  return memberNames(candidates.filter(({ facts }) => dead.includes(facts?.ovnServers?.[name])));
 }
 
 /** A stopped server counts only if the database has answered before, because installing OVN creates its files. */

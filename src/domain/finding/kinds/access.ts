@@ -17,7 +17,13 @@ export interface AccessParams {
     /** The members whose host shows no sign of life over SSH or to its peers, and that the cluster considers offline. */
     readonly down?: readonly MemberName[];
     /** Set if the cluster works, and has had no heartbeat from `members` either for an hour or more. */
-    readonly longGone: { readonly members: readonly MemberName[]; readonly target: MemberName } | null;
+    readonly longGone: {
+      readonly members: readonly MemberName[];
+      readonly target: MemberName;
+      /** Those of `members` that are evacuated, and those that are known to have no instances. */
+      readonly evacuated?: readonly MemberName[];
+      readonly empty?: readonly MemberName[];
+    } | null;
     /** The members without a heartbeat whose LXD still answers its peers. `isStopping`: it answers with status 503. */
     readonly answering?: { readonly members: readonly MemberName[]; readonly isStopping: boolean };
   };

@@ -17,6 +17,8 @@ export interface ServicesParams {
     readonly servers: number;
     readonly missing: number;
     readonly hasQuorum: boolean;
+    /** The members whose server is known to be among the missing. Absent if there are none. */
+    readonly lostOn?: readonly MemberName[];
     /** Set if no server answers. */
     readonly isSilent?: true;
   };
