@@ -12,7 +12,7 @@ function inState(northbound: string) {
   return { facts: { ovnServers: { northbound, southbound: 'not-installed' } } };
 }
 
-test.for([
+test.for<readonly [string, object, object, readonly string[] | undefined]>([
   ['the only other member that has the database', inState('stopped'), inState('not-installed'), ['m3']],
   ['a server that refuses connections', inState('refused'), inState('stopped'), ['m3']],
   ['a server that knows no leader', answering({ hasLeader: false }), inState('stopped'), ['m3']],
