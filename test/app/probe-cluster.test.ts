@@ -71,7 +71,9 @@ describe('recover', () => {
     const raft = buildRaft('voter', 'voter', 'voter');
     observe(buildObservation({ members: threeMemberSpecs({ daemon: 'waiting', facts: { log, raft } }), rows: null }));
     const { reasons } = only(await world.type('alice', 'recover prod'), 'refusal');
-    expect(reasons).toMatchObject([{ code: 'probe-incomplete', text: expect.stringContaining('has expired') }]);
+    expect(reasons).toMatchObject([
+      { code: 'probe-incomplete', text: expect.stringContaining('certificates as expired') },
+    ]);
     expect(probes).toBe(1);
   });
 

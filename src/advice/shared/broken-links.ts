@@ -18,7 +18,10 @@ import { formatReported, listTruncated, lowercaseFirst } from '../../text/gramma
 
 /** Clauses that complete "m1 and m2 are running but", and the same errors where they cut off only some members. */
 export const DIAL_ERRORS: Readonly<Record<DialErrorKind, { readonly symptom: string; readonly reason: string }>> = {
-  expired: { symptom: "reject each other's certificates", reason: 'a certificate is expired or not yet valid' },
+  expired: {
+    symptom: "reject each other's certificates as expired or not yet valid",
+    reason: 'a certificate is expired or not yet valid',
+  },
   certificate: { symptom: "reject each other's certificates", reason: 'the cluster certificate is rejected' },
   forbidden: {
     symptom: "reject each other's requests (HTTP 403)",
