@@ -145,14 +145,10 @@ export interface ProcedureMessages<N extends RunType> {
   readonly label?: string;
   /** Such as `Cannot hold refreshes on prod`. */
   readonly refusalTitle: (cluster: string) => string;
-  /** The subject of a headline such as `refresh hold needs approval`. */
+  /** A label for the run, such as `refresh hold`. */
   readonly noun: (operation: PlannedProcedure<N>, pkg: Packaging, plan: Plan) => string;
   /** What the run does, for sentences such as `Ada started LXD on m1`. */
   readonly action: (operation: PlannedProcedure<N>, pkg: Packaging, plan: Plan) => RunAction;
-  /** Replaces the noun in the request for approval. */
-  readonly subject?: (plan: Plan) => string;
-  /** The headline while the run is in progress, such as `holding refreshes`. */
-  readonly progress: (operation: PlannedProcedure<N>, pkg: Packaging, plan: Plan) => string;
   /** The headline of a successful run, such as `refreshes held`. */
   readonly success: (operation: PlannedProcedure<N>, plan: Plan) => string;
   readonly describe: (plan: Plan, operation: PlannedProcedure<N>, context?: UpgradeCardContext) => Impact;

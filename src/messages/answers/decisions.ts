@@ -5,7 +5,7 @@ import { inflect, listAll } from '../../text/grammar.ts';
 import { formatScheduledTime } from '../../text/time.ts';
 import { truncate } from '../../domain/common/truncate.ts';
 import { formatStoppedInstances, listStopConfirmations } from '../cards/plan.ts';
-import { runNoun } from '../cards/values.ts';
+import { formatRunAction, runNoun } from '../cards/values.ts';
 
 /** Names a run with its action and cluster, so that a confirmation shows what was decided. */
 export function formatRunIdentity(run: Run): string {
@@ -57,7 +57,7 @@ export function formatConfirmStopRequired(run: Run): string {
   const confirmations = listStopConfirmations(run.plan);
   const remedy =
     confirmations.length === 0 ? 'leave out --confirm-stop' : `confirm that with ${confirmations.join(' ')}`;
-  return `The ${runNoun(run)} on ${run.cluster} stops ${formatStoppedInstances(run.plan)}. To approve it, ${remedy}.`;
+  return `On ${run.cluster}, the plan to ${formatRunAction(run, 'base')} stops ${formatStoppedInstances(run.plan)}. To approve it, ${remedy}.`;
 }
 
 export function formatConfirmDeadRequired(dead: readonly string[], typed: string | null): string {

@@ -6,12 +6,10 @@ import {
   listDeadMembers,
   requiresBreakGlass,
   type Plan,
-  readProcedure,
 } from '../../domain/plan/plan.ts';
 import { inflect, listAll, plural } from '../../text/grammar.ts';
 import { isOperation } from '../../domain/common/operation-names.ts';
-import { getMessages } from '../../procedures/index.ts';
-import { formatPlanLabel, runNoun } from './values.ts';
+import { formatPlanLabel, formatRunAction } from './values.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
 
 /**
@@ -19,8 +17,8 @@ import type { Packaging } from '../../domain/observation/packaging.ts';
  * shows it.
  */
 export function formatApprovalHeadline(plan: Plan, isPartlyApproved: boolean): string {
-  const subject = getMessages(readProcedure(plan)).subject?.(plan) ?? runNoun({ plan });
-  return `${requiresBreakGlass(plan) ? 'BREAK-GLASS: ' : ''}${subject} needs ${isPartlyApproved ? 'one more approval' : 'approval'}`;
+  const approval = isPartlyApproved ? 'one more approval' : 'approval';
+  return `${requiresBreakGlass(plan) ? 'BREAK-GLASS: ' : ''}${approval} needed to ${formatRunAction({ plan }, 'base')}`;
 }
 
 /**
@@ -112,7 +110,7 @@ export const PLAN_CARD = {
   excludes: (member: string | undefined) => `This plan excludes ${member ?? 'a member'} as dead.`,
   dead: (members: readonly string[], pkg: Packaging) =>
     `This run declares ${listAll(members)} dead, and ${inflect(members.length, 'that host', 'those hosts')} must not run ${pkg.product} again.`,
-  typeNames: () => 'Name the dead: ',
+  typeNames: () => "To approve, type the dead members' names: ",
   neverRecommended: () => ' Lockstep never recommends this strategy.',
   change: () => 'Database change: the recorded API extension count is set to ',
   stepColumns: () => ['', 'step', 'members', 'time limit'],

@@ -17,7 +17,7 @@ import { lowercaseFirst, listAll } from '../../text/grammar.ts';
 import { formatStageTitle } from '../plans/stages.ts';
 import { formatScheduledTime, formatDuration, formatDowntime } from '../../text/time.ts';
 import { formatApprovalHeadline } from './plan.ts';
-import { runNoun, formatPlanLabel } from './values.ts';
+import { formatPlanLabel, formatRunAction, runNoun } from './values.ts';
 import { isOperation } from '../../domain/common/operation-names.ts';
 import { getMessages } from '../../procedures/index.ts';
 import { getPackaging, type Packaging } from '../../domain/observation/packaging.ts';
@@ -25,15 +25,16 @@ import { getPackaging, type Packaging } from '../../domain/observation/packaging
 /** Returns the headline of a run card: the state of the run, without its ID. */
 export function formatRunHeadline(run: Run): string {
   const noun = runNoun(run);
+  const action = formatRunAction(run, 'base');
   switch (run.state) {
     case 'drafted':
     case 'awaiting-approval':
       return formatApprovalHeadline(run.plan, run.approvals.length > 0);
     case 'approved':
-      return `${noun} approved, ${findStartBlock(run) === undefined ? formatStart(run) : 'but held back'}`;
+      return formatApproved(run);
     case 'running':
       if (isDaemonBack(run)) return `${getPackaging(run.plan).product} is back, verification continues`;
-      return `${formatActivity(run.plan)}, ${formatProgress(run, 'with-title')}`;
+      return `${formatRunAction(run, 'ongoing')}, ${formatProgress(run, 'with-title')}`;
     case 'paused':
       return `${noun} paused at ${formatProgress(run, 'number-only')}`;
     case 'succeeded':
@@ -41,19 +42,19 @@ export function formatRunHeadline(run: Run): string {
     case 'accepted':
       return `${noun} marked as complete (not verified)`;
     case 'failed':
-      return `${noun} failed, nothing was changed`;
+      return `failed to ${action}, nothing was changed`;
     case 'rolled-back':
       return `${noun} rolled back`;
     case 'aborted':
       return `${noun} aborted`;
     case 'rejected':
-      return `${noun} rejected`;
+      return `plan to ${action} rejected`;
     case 'expired':
-      return `${noun} expired without approval`;
+      return `plan to ${action} expired without approval`;
     case 'superseded':
-      return `${noun} superseded by a newer plan`;
+      return `plan to ${action} superseded by a newer plan`;
     case 'stale':
-      return `${noun} ${run.startedAt === null ? 'not started' : 'stopped'} because ${formatStaleReason(run)}`;
+      return `plan to ${action} canceled, because ${formatStaleReason(run)}`;
     default:
       return assertNever(run.state);
   }
@@ -88,18 +89,17 @@ function formatStaleReason({ explanation }: Run): string {
   return (code === undefined ? undefined : STALE_REASONS[code]) ?? 'the cluster changed after the plan was made';
 }
 
-function formatActivity(plan: Plan): string {
-  const procedure = readProcedure(plan);
-  return getMessages(procedure).progress(procedure, getPackaging(plan), plan);
-}
-
 function formatSuccess(plan: Plan): string {
   const procedure = readProcedure(plan);
   return getMessages(procedure).success(procedure, plan);
 }
 
-function formatStart({ plan }: Run): string {
-  return plan.startsAt === undefined ? 'about to start' : `starts ${formatScheduledTime(plan.startsAt)}`;
+function formatApproved(run: Run): string {
+  const [action, { startsAt }] = [formatRunAction(run, 'base'), run.plan];
+  if (findStartBlock(run) !== undefined) return `plan to ${action} approved, but held back`;
+  return startsAt === undefined
+    ? `approved, about to ${action}`
+    : `approved, will ${action} at ${formatScheduledTime(startsAt)}`;
 }
 
 /**
@@ -113,7 +113,8 @@ function formatProgress(run: Run, form: 'with-title' | 'number-only'): string {
   const stage = stages[at];
   if (stage === undefined) return 'final verification';
   const position = `step ${at + 1} of ${stages.length}`;
-  return form === 'with-title' ? `${position}: ${lowercaseFirst(formatStageTitle(run.plan, stage, pkg))}` : position;
+  const title = lowercaseFirst(formatStageTitle(run.plan, stage, pkg));
+  return form === 'with-title' && title !== formatRunAction(run, 'base') ? `${position}: ${title}` : position;
 }
 
 /** Formats the measured API downtime of a finished upgrade. Returns null if it was not measured. */

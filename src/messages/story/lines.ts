@@ -1,5 +1,5 @@
 /**
- * Words a timeline entry as one line, such as "Ben approved the recovery". The thread, `timeline` and the report all
+ * Words a timeline entry as one line, such as "Ada asked to start LXD on m1". The thread, `timeline` and the report all
  * use these lines. The exports have the stored text, with digests and full identities.
  */
 import { formatInstanceOutcome } from '../runs/verification.ts';
@@ -23,7 +23,7 @@ import {
   truncateTitle,
 } from '../../text/grammar.ts';
 import { formatDuration, formatScheduledTime } from '../../text/time.ts';
-import { runNoun } from '../cards/values.ts';
+import { formatRunAction } from '../cards/values.ts';
 import { formatRunEventsForCard, isRunEvent } from '../runs/run.ts';
 
 /** About two lines on a phone. What a user wrote may be longer. */
@@ -33,8 +33,10 @@ const MAX_QUOTE_LENGTH = 240;
 interface Subjects {
   /** The entry's actor. */
   readonly who: string;
-  /** The entry's run, as in `the removal of m3`. */
+  /** The entry's run, as in `the run to remove m3`. */
   readonly what: string;
+  /** The same before it has started, as in `the plan to remove m3`. */
+  readonly plan: string;
   readonly run: Run | undefined;
 }
 
@@ -45,14 +47,17 @@ export function formatEventLine(
   maxNoteLength: number = MAX_QUOTE_LENGTH,
 ): string {
   const who = isByLockstep(entry) ? 'Lockstep' : toDisplayName(entry.actor);
-  const what = run === undefined ? `run ${entry.run ?? ''}` : `the ${runNoun(run)}`;
+  const id = `run ${entry.run ?? ''}`;
+  const what = run === undefined ? id : `the run to ${formatRunAction(run, 'base')}`;
+  const plan = run === undefined ? id : `the plan to ${formatRunAction(run, 'base')}`;
   const [payload, ...rest] = getEntryPayloads(entry);
   const line =
-    payload === undefined ? null : formatPayload(entry, payload, rest.filter(isRunEvent), { who, what, run });
+    payload === undefined ? null : formatPayload(entry, payload, rest.filter(isRunEvent), { who, what, plan, run });
   if (line !== null) return line;
   if (entry.kind === 'finding-cleared') return entry.text.replace(/(?<=: ).*/s, shorten);
   if (entry.kind === 'note' && !isByLockstep(entry)) return `${who}: ${toOneLine(entry.text, maxNoteLength)}`;
-  const summary = shorten(entry.text.replace(`Run ${entry.run ?? ''}`, capitalize(what)));
+  const isBeforeStart = entry.kind === 'approval-asked' || entry.kind === 'expired';
+  const summary = shorten(entry.text.replace(capitalize(id), capitalize(isBeforeStart ? plan : what)));
   return isByLockstep(entry) ? summary : `${who}: ${summary}`;
 }
 
@@ -82,13 +87,14 @@ type LineFormatter<C extends RunEvent['code']> = (
 /** An entry with any other code is shown as the first sentence of its stored text. */
 const RUN_LINES: { readonly [C in RunEvent['code']]?: LineFormatter<C> } = {
   'plan-refused': ({ strategy = 'recover' }, { who }) => `Lockstep refused ${who}'s request for "${strategy}"`,
-  'approval-asked': ({ why }, { who, what }) => `${who} requested ${what}${quote(why)}`,
+  'approval-asked': ({ why }, { who, what, run }) =>
+ `${who} ${run === undefined ? `requested ${what}` : `asked to ${formatRunAction(run, 'base')}`}${quote(why)}`,
   approved: formatApproval,
   reapproved: formatApproval,
-  rejected: ({ why }, { who, what }) => `${who} rejected ${what}${quote(why)}`,
+  rejected: ({ why }, { who, plan }) => `${who} rejected ${plan}${quote(why)}`,
   refused: (event, { who, what }) =>
     `${who} tried to ${event.act === 'vouch' ? 'mark a step as done in' : event.act} ${what}, but ${formatDenial(event)}`,
-  starts: (_, { what }) => `${capitalize(what)} started`,
+  starts: (_, { what, run }) => capitalize(run === undefined ? `${what} started` : formatRunAction(run, 'ongoing')),
   'start-blocked': ({ at }, { what, run }, details) =>
     joinLine(`As things stand, ${what} will not start at ${formatScheduledTime(at)}`, formatDetails(details, run)),
   'start-possible': ({ at }, { what }) => `${capitalize(what)} can start at ${formatScheduledTime(at)} after all`,
@@ -98,16 +104,22 @@ const RUN_LINES: { readonly [C in RunEvent['code']]?: LineFormatter<C> } = {
   about: (_, { what, run }, details) => joinLine(`${capitalize(what)} is still paused`, formatCause(details, run)),
   'abort-asked': (_, { who, what }) => `${who} asked to abort ${what}`,
   'ended-at-rest': (_, { who, what }) => `${who} aborted ${what}`,
-  stands({ as }, { what, run }, details) {
+  stands({ as }, { what, plan, run }, details) {
     const by = details.find((one) => one.code === 'aborted')?.by ?? null;
     if (by !== null) return `${toDisplayName(by)} aborted ${what}`;
-    return joinLine(`${capitalize(what)} ${RUN_STATES[as]}`, formatCause(details, run));
+    const subject = as === 'stale' || as === 'never-started' ? plan : what;
+    return joinLine(`${capitalize(subject)} ${RUN_STATES[as]}`, formatCause(details, run));
   },
   ended({ as, seconds }, { what, run }, details) {
     const open = details.find((one) => one.code === 'not-in-step');
+    const took = formatDuration(seconds * 1000);
     return joinLine(
+      capitalize(
+        as === 'succeeded' && run !== undefined
+          ? `${formatRunAction(run, 'past')} (took ${took})`
+          : `${what} ${as === 'succeeded' ? as : 'was marked as complete'} after ${took}`,
+      ),
       formatReturn(run),
-      `${capitalize(what)} ${as === 'succeeded' ? as : 'was marked as complete'} after ${formatDuration(seconds * 1000)}`,
       run === undefined ? null : formatInstanceFate(run),
       ...details.flatMap((one) => (one.code === 'instances' ? formatInstanceOutcome(one) : [])),
       open === undefined ? null : `Still open: ${shorten(open.title)}`,
@@ -123,9 +135,9 @@ function formatRunLine<C extends RunEvent['code']>(
   return Object.hasOwn(RUN_LINES, event.code) ? (RUN_LINES[event.code]?.(event, subjects, details) ?? null) : null;
 }
 
-function formatApproval({ code, dead, glass }: RunEvent<'approved' | 'reapproved'>, { who, what }: Subjects): string {
+function formatApproval({ code, dead, glass }: RunEvent<'approved' | 'reapproved'>, { who, plan }: Subjects): string {
   const confirmed = dead === undefined ? '' : ` and confirmed ${listTruncated(dead)} as dead`;
-  const line = `${who} approved ${what}${code === 'reapproved' ? ' again' : ''}${confirmed}`;
+  const line = `${who} approved ${plan}${code === 'reapproved' ? ' again' : ''}${confirmed}`;
   return glass === null ? line : `${BREAK_GLASS_PREFIX}: ${line}${quote(glass)}`;
 }
 
@@ -158,10 +170,10 @@ function formatCause(details: readonly RunEvent[], run: Run | undefined): string
   return first === undefined ? null : truncateTitle(first, MAX_QUOTE_LENGTH);
 }
 
-/** A run that ends during an incident has verified the members that it waited for. */
+/** A run that ends during an incident has verified the members that it waited for. A restart names them itself. */
 function formatReturn(run: Run | undefined): string | null {
   const members = run?.incident == null ? [] : [...new Set(listAffectedMembers(run, 'await-ready'))];
-  if (run === undefined || members.length === 0) return null;
+  if (run === undefined || run.strategy === 'restart' || members.length === 0) return null;
   return `${getPackaging(run.plan).product} is back on ${listTruncated(members)}`;
 }
 

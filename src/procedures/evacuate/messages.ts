@@ -24,7 +24,6 @@ export const EVACUATE_MESSAGES: ProcedureMessages<'evacuate'> = {
   refusalTitle: (cluster) => `Cannot evacuate a member of ${cluster}`,
   noun: ({ members }) => `evacuation of ${members.join()}`,
   action: ({ members }) => ({ verb: 'evacuate', object: members.join() }),
-  progress: ({ members }) => `evacuating ${members.join()}`,
   success: ({ members }) => `${members.join()} evacuated`,
   describe(plan, { members: [member = ''], details: { fates, hostBlockers, notes = [] }, options }) {
     const { cluster } = plan;
@@ -59,7 +58,6 @@ export const RESTORE_MESSAGES: ProcedureMessages<'restore'> = {
   refusalTitle: (cluster) => `Cannot restore a member of ${cluster}`,
   noun: ({ members }) => `restore of ${members.join()}`,
   action: ({ members }) => ({ verb: 'restore', object: members.join() }),
-  progress: ({ members }) => `restoring ${members.join()}`,
   success: ({ members }) => `${members.join()} restored`,
   describe(plan, { members: [member = ''], details }) {
     const { cluster } = plan;

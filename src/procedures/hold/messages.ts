@@ -13,7 +13,6 @@ export const HOLD_MESSAGES: ProcedureMessages<'hold'> = {
   refusalTitle: (cluster) => `Cannot hold refreshes on ${cluster}`,
   noun: () => 'refresh hold',
   action: () => ({ verb: 'hold', object: 'refreshes' }),
-  progress: () => 'holding refreshes',
   success: () => 'refreshes held',
   describe: ({ cluster }, { details }) => ({
     ...NO_IMPACT,
@@ -33,7 +32,6 @@ export const UNHOLD_MESSAGES: ProcedureMessages<'unhold'> = {
   refusalTitle: (cluster) => `Cannot release the refresh hold on ${cluster}`,
   noun: () => 'refresh hold release',
   action: () => ({ verb: 'release', object: 'the refresh hold' }),
-  progress: () => 'releasing the refresh hold',
   success: () => 'refresh hold released',
   describe: ({ cluster }, { details }) => ({
     ...NO_IMPACT,

@@ -27,7 +27,6 @@ export const REBOOT_MESSAGES: ProcedureMessages<'reboot'> = {
   refusalTitle: (cluster) => `Cannot reboot ${cluster}`,
   noun: ({ details }) => (details.hosts.length === 1 ? `reboot of ${listHosts(details)}` : 'rolling reboot'),
   action: ({ details }) => ({ verb: 'reboot', object: formatScope(details) }),
-  progress: ({ details }) => `rebooting ${formatScope(details)}`,
   success: ({ details }) => `${formatScope(details)} rebooted`,
   describe: (plan, { details, options }) => ({
     action: formatAction(details),

@@ -26,7 +26,6 @@ export const RECOVER_QUORUM_MESSAGES: ProcedureMessages<'recover-quorum'> = {
   refusalTitle: (cluster) => `Cannot recover the quorum of ${cluster}`,
   noun: () => 'quorum recovery',
   action: () => ({ verb: 'recover', object: 'the quorum' }),
-  progress: () => 'recovering the quorum',
   success: ({ members }) => `quorum recovered without ${listTruncated(members)}`,
   describe,
   verified: ({ members, details }, pkg) =>

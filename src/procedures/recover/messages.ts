@@ -22,7 +22,6 @@ export const RECOVERY_MESSAGES: ProcedureMessages<RunType> = {
   refusalTitle: (cluster) => `Cannot recover ${cluster}`,
   noun: () => 'recovery',
   action: () => ({ verb: 'recover', object: 'the cluster' }),
-  progress: () => 'recovering',
   success: (_, { givenUp }) => (givenUp === undefined ? 'recovered' : `recovered without ${givenUp.member}`),
   describe(plan) {
     const pkg = getPackaging(plan);

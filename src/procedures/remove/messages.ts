@@ -41,7 +41,6 @@ export const REMOVE_MESSAGES: ProcedureMessages<'remove'> = {
   refusalTitle: (cluster) => `Cannot remove a member of ${cluster}`,
   noun: ({ members }) => `removal of ${members.join()}`,
   action: ({ members }) => ({ verb: 'remove', object: members.join() }),
-  progress: ({ members }) => `removing ${members.join()}`,
   success: ({ members, details }) =>
     `${members.join()} ${details.isHandedOver ? 'is ready for its removal by MicroCloud' : 'removed'}`,
   describe: describeRemoval,

@@ -34,7 +34,6 @@ export const CERTIFICATE_MESSAGES: ProcedureMessages<'renew-certificate'> = {
   refusalTitle: (cluster) => `Cannot renew the certificate of ${cluster}`,
   noun: (operation) => (isRepair(operation) ? 'certificate repair' : 'certificate renewal'),
   action: (operation) => ({ verb: isRepair(operation) ? 'repair' : 'renew', object: 'the cluster certificate' }),
-  progress: (operation) => `${isRepair(operation) ? 'repairing' : 'renewing'} the cluster certificate`,
   success: (operation) =>
     isRepair(operation)
       ? `cluster certificate repaired on ${listTruncated(operation.details.members)}`

@@ -22,7 +22,6 @@ export const RESTART_MESSAGES: ProcedureMessages<'restart'> = {
     verb: onlyStarts(operation) ? 'start' : 'restart',
     object: `${getSubject(operation, pkg)} on ${formatMembers(operation)}`,
   }),
-  progress: (operation, pkg) => `${onlyStarts(operation) ? 'starting' : 'restarting'} ${getSubject(operation, pkg)}`,
   success: (operation, plan) =>
     `${getSubject(operation, getPackaging(plan))} ${onlyStarts(operation) ? 'started' : 'restarted'} on ${formatMembers(operation)}`,
   describe: (plan, operation) =>

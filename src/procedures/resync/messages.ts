@@ -15,7 +15,6 @@ export const RESYNC_MESSAGES: ProcedureMessages<'resync'> = {
   refusalTitle: (cluster) => `Cannot resync a member of ${cluster}`,
   noun: (operation) => `resync of ${getMember(operation)}`,
   action: (operation) => ({ verb: 'resync', object: getMember(operation) }),
-  progress: (operation) => `resyncing ${getMember(operation)}`,
   success: (operation) => `${getMember(operation)} resynced`,
   describe(plan, operation) {
     const pkg = getPackaging(plan);

@@ -119,7 +119,6 @@ export const NEWER_OPERATION_MESSAGES: ProcedureMessages<RunType> = {
   refusalTitle: (cluster) => `Cannot change ${cluster}`,
   noun: ({ name }) => name,
   action: ({ name }) => ({ verb: 'run', object: name }),
-  progress: ({ name }) => `running ${name}`,
   success: ({ name }) => `${name} succeeded`,
   describe: () => ({ action: UNKNOWN, downtime: UNKNOWN, instances: UNKNOWN, rollback: UNKNOWN }),
   verified: () => 'The result was verified.',
