@@ -16,7 +16,7 @@ import { isFault } from './completion/remaining-findings.ts';
 import type { Finding } from '../domain/finding/finding.ts';
 import { buildNextCommand } from '../domain/remediation/next-command.ts';
 import type { Plan } from '../domain/plan/plan.ts';
-import { formatFindingTitle } from '../advice/finding-advice.ts';
+import { formatFindingName } from '../advice/finding-advice.ts';
 import { formatVerificationFailure, REPAIR_BEFORE_RESUME } from '../messages/runs/verification.ts';
 import { getPackaging, type Packaging } from '../domain/observation/packaging.ts';
 
@@ -113,7 +113,7 @@ function explainTimeout(
   const waitedFor = new Set(unmet.map(({ member }) => member));
   const fault = findings.find((one) => isFault(one) && one.members.some((member) => waitedFor.has(member)));
   if (fault === undefined) return [];
-  const title = formatFindingTitle(fault, getPackaging(plan));
+  const title = formatFindingName(fault, getPackaging(plan));
   return [
     { code: 'not-in-step', title, next: REPAIR_BEFORE_RESUME, command: buildNextCommand('status', plan.cluster) },
   ];

@@ -12,7 +12,7 @@ import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import {
   formatEmptyCommand,
   formatNotAShell,
-  formatTypeToRun,
+  formatDidYouMean,
   formatUnknownCommand,
 } from '../../messages/answers/parse-errors.ts';
 import { SHELL_PROGRAMS } from '../../messages/input-words.ts';
@@ -129,7 +129,7 @@ function runIfReadOnly(parsed: ParsedLine, typedError: Problem | null): ParseRes
   if (isReadOnlyCommand(command, values)) return ok(parsed);
   const next = unprefixedCommand(formatCommandLine(command, values));
   if (typedError?.code === 'unknown-cluster') return err({ ...typedError, next });
-  return err({ code: typedError?.code ?? 'unknown-command', text: formatTypeToRun(), next });
+  return err({ code: typedError?.code ?? 'unknown-command', text: formatDidYouMean(), next });
 }
 
 /** Returns null if the line has no command name. */

@@ -2,16 +2,14 @@
 import type { Action, InputPrompt } from '../../chat/message.ts';
 import { buildReplanCommand } from '../../messages/cards/values.ts';
 import { requiresBreakGlass } from '../../domain/plan/plan.ts';
-import { canRetry, findApprovalRequest } from '../../domain/run/admission.ts';
+import { canPlanAgain, canRetry, findApprovalRequest } from '../../domain/run/admission.ts';
 import {
   isScheduled,
   isEnded,
   isPending,
-  isReplanRefused,
   listOpenSteps,
   acceptsDecision,
   type Run,
-  type RunState,
   type StepRecord,
 } from '../../domain/run/run.ts';
 import {
@@ -26,6 +24,7 @@ import {
   doneConfirm,
   doneLabel,
   planAgainLabel,
+  resumeLabel,
   retryLabel,
   abortConfirm,
   abortLabel,
@@ -69,10 +68,7 @@ function listButtons(run: Run): readonly RunButton[] {
   if (run.state === 'approved' || run.state === 'running') {
     return run.abortRequestedBy === null ? [abortButton(run)] : [];
   }
-  // Scheduled work whose time has passed needs a new time, which only a command can give.
-  if (isReplanRefused(run) || (run.endedAt ?? 0) >= (run.plan.startsAt ?? Infinity)) return [];
-  // A plan that gives members up is made only on a typed request.
-  if (REPLANNABLE_STATES.has(run.state)) return declaresDead(run.strategy) ? [] : [planAgainButton(run)];
+  if (canPlanAgain(run)) return [planAgainButton(run)];
   if (run.state !== 'paused') return [];
   if (findApprovalRequest(run) !== undefined) return [reapprovalButton(run), abortButton(run)];
   if (!canRetry(run)) return [abortButton(run)];
@@ -81,9 +77,6 @@ function listButtons(run: Run): readonly RunButton[] {
     open.length === 0 ? [resumeButton(run), ...acceptButtons(run)] : open.flatMap((step) => stepButtons(run, step));
   return [...resumeButtons, abortButton(run)];
 }
-
-/** Run states in which nothing was changed and the cluster still needs the run, so its card offers to plan again. */
-const REPLANNABLE_STATES: ReadonlySet<RunState> = new Set(['stale', 'expired', 'failed']);
 
 function planAgainButton(run: Run): RunButton {
   return {
@@ -135,7 +128,7 @@ function reapprovalButton(run: Run): RunButton {
 /** The button for a paused run with no unresolved step, for example after crashes or a failed final verification. */
 function resumeButton(run: Run): RunButton {
   const command = `resume ${run.id} retry`;
-  return { label: 'Resume', style: 'primary', confirm: null, command, meaning: runAction(run, 'resume-retry') };
+  return { label: resumeLabel(), style: 'primary', confirm: null, command, meaning: runAction(run, 'resume-retry') };
 }
 
 /**

@@ -254,6 +254,7 @@ async function postFile(ctx: CommandContext, target: TimelineTarget, format: Rep
     range: subject.range,
     head: subject.head,
     isImage: format === 'png',
+    isReport: format === 'html' && target.kind === 'incident',
     next: target.next,
   });
   await ctx.post({ message, data: timelineData(exported.entries.slice(-MAX_DATA_ENTRIES)), files: [file.value] });

@@ -3,7 +3,6 @@
  */
 import { toDisplayName } from '../../domain/common/person.ts';
 import { assertNever } from '../../domain/common/assert-never.ts';
-import { joinRichText, richTextToString, truncateRichText } from '../../domain/common/rich-text.ts';
 import type { RunData, RunsData } from '../../json/data.ts';
 import { requiresBreakGlass, readProcedure } from '../../domain/plan/plan.ts';
 import { formatApproveCommand } from '../../messages/cards/plan.ts';
@@ -31,12 +30,11 @@ import {
 } from '../../messages/cards/run.ts';
 import { buildReplanCommand, formatRunState, STEP_LABELS, formatStrategySummary } from '../../messages/cards/values.ts';
 import { isoTime, shortTime, formatScheduledTime, formatDuration, formatElapsed } from '../../text/time.ts';
-import { listTruncated, splitSentences, quoteOutput } from '../../text/grammar.ts';
+import { listTruncated, quoteOutput } from '../../text/grammar.ts';
 import { formatHostProgress, HOST_PROGRESS_COLUMNS } from '../../procedures/reboot/messages.ts';
 import { formatStageTitle } from '../../messages/plans/stages.ts';
-import { formatRunEventsForCard } from '../../messages/runs/run.ts';
-import { formatStepNote, listsLeftovers } from '../../messages/runs/step.ts';
-import { takeFitting } from '../budget.ts';
+import { formatRunNow } from '../../messages/cards/run-now.ts';
+import { formatStepNote } from '../../messages/runs/step.ts';
 import {
   code,
   fields,
@@ -53,11 +51,11 @@ import {
 import type { Action, Block, Message, Tone } from '../message.ts';
 import { backupBlocks, listBackups } from './backups.ts';
 import { approvalCardBlocks, commandBlocks, type ListStepSql, type PlanView } from './plan.ts';
-import type { RunEvent } from '../../domain/timeline/event-payloads.ts';
+import { cardExplanationBlocks, fullExplanationBlocks } from './run-explanation.ts';
 import { formatExcludedFollowUp } from '../../procedures/shared/effect-messages.ts';
 import type { FollowUp } from '../../procedures/procedure.ts';
 import { getMessages } from '../../procedures/index.ts';
-import { getPackaging, type Packaging } from '../../domain/observation/packaging.ts';
+import { getPackaging } from '../../domain/observation/packaging.ts';
 import { toSingleLine } from '../../domain/common/truncate.ts';
 
 export function runData(run: Run): RunData {
@@ -113,44 +111,28 @@ export function runMessage({ run, plan = null, now, actions }: RunView): Message
   return isDaemonBack(run) ? { ...card, isMilestone: true } : card;
 }
 
-/** Builds the progress, explanation and outcome of a run. The run card and the incident card both use these blocks. */
+/** Builds what has happened in a run, and its Now line. The run card and the incident card both use these blocks. */
 export function progressBlocks(run: Run, now: number, lines: number = MAX_EXPLANATION_LINES): readonly Block[] {
-  const pkg = getPackaging(run.plan);
   return [
     ...progressBarBlocks(run, now),
     ...hostProgressBlocks(run),
     ...scheduleBlocks(run),
-    ...explanationBlocks(run, pkg, lines),
+    ...cardExplanationBlocks(run, lines),
     ...excludedMemberBlocks(run),
     ...resultBlocks(run),
     ...abortBlocks(run),
     ...outcomeBlocks(run, now),
+    ...nowBlocks(run),
   ];
 }
 
 /** Maximum lines of a run's explanation on its card. */
 const MAX_EXPLANATION_LINES = 6;
-/** What a run has changed or left behind. No card cuts it, because no button does what is left to do. */
-const LEFTOVERS: ReadonlySet<RunEvent['code']> = new Set([
-  'instances',
-  'left-changed',
-  'copies-left',
-  'quorum-unfinished',
-  'host-not-back',
-  'still-evacuated',
-  'noout-left',
-  'refreshes-held',
-  'healing-left-off',
-  'apt-unfinished',
-  'upgrade-split',
-  'upgrade-left',
-  'store-closed',
-  'settings-left',
-  'patch-unsure',
-]);
 
-function isLeftover(event: RunEvent): boolean {
-  return LEFTOVERS.has(event.code) || (event.code === 'step-open' && listsLeftovers(event.note));
+/** A run's own follow-up comes before any other advice. */
+function nowBlocks(run: Run): readonly Block[] {
+  const advice = findFollowUp(run)?.text ?? formatRunNow(run);
+  return advice === null ? [] : [text(strong(RUN_CARD.now()), ...richTextParts(advice))];
 }
 
 /** Shows where each member of a rolling reboot stands. Members at the same point share a row. */
@@ -176,7 +158,7 @@ function scheduleBlocks(run: Run): readonly Block[] {
 const BAR_CELLS = 10;
 
 function progressBarBlocks(run: Run, now: number): readonly Block[] {
-  if (run.state !== 'running' && run.state !== 'paused') return [];
+  if (run.state !== 'running') return [];
   const done = run.steps.filter(({ state }) => state === 'done').length;
   const cells = Math.floor((done / Math.max(1, run.steps.length)) * BAR_CELLS);
   const bar = `${'▓'.repeat(cells)}${'░'.repeat(BAR_CELLS - cells)}`;
@@ -184,10 +166,8 @@ function progressBarBlocks(run: Run, now: number): readonly Block[] {
   return [text(`${bar}  `, ...elapsedParts(run, now), ...(decided === '' ? [] : [decided]))];
 }
 
-function elapsedParts({ startedAt, state }: Run, now: number): readonly Part[] {
-  if (startedAt === null) return [];
-  const elapsed = formatElapsed(now - startedAt);
-  return state === 'running' ? [{ kind: 'plain', text: elapsed, since: startedAt }] : [elapsed];
+function elapsedParts({ startedAt }: Run, now: number): readonly Part[] {
+  return startedAt === null ? [] : [{ kind: 'plain', text: formatElapsed(now - startedAt), since: startedAt }];
 }
 
 /** Summarizes a finished run: what changed, who approved or rejected it, and how long it took. */
@@ -222,12 +202,11 @@ function footerNote(run: Run): Block {
 
 /** Builds a short reply with the state of a run. The run card has the rest. */
 export function runLineMessage(run: Run): Message {
-  const pkg = getPackaging(run.plan);
   const took = run.startedAt === null || run.endedAt === null ? null : formatDuration(run.endedAt - run.startedAt);
   const title = RUN_CARD.title(run.id, run.cluster, formatRunState(run), took);
   return message(title, getRunTone(run), [
     heading(title),
-    ...explanationBlocks(run, pkg),
+    ...fullExplanationBlocks(run),
     nextCommand(...commandsAfterRun(run)),
   ]);
 }
@@ -251,8 +230,9 @@ export function runDetailMessage(run: Run, now: number, prunedAt: number | null 
   return message(title, getRunTone(run), [
     heading(title),
     text(RUN_CARD.strategy(run.strategy, formatStrategySummary(run.strategy))),
-    ...explanationBlocks(run, pkg),
+    ...fullExplanationBlocks(run),
     ...excludedMemberBlocks(run),
+    ...followUpBlocks(run),
     ...resultBlocks(run),
     ...abortBlocks(run),
     stepsTable(run),
@@ -357,11 +337,13 @@ export function findFollowUp({ cluster, state, plan }: Run): FollowUp | undefine
   return getMessages(procedure).followUp?.(cluster, procedure, getPackaging(plan));
 }
 
-function excludedMemberBlocks(run: Run): readonly Block[] {
-  const { plan } = run;
-  const followUp = findFollowUp(run);
-  if (followUp !== undefined) return [text(strong(RUN_CARD.followUp()), ...richTextParts(followUp.text))];
+function excludedMemberBlocks({ plan }: Run): readonly Block[] {
   return plan.givenUp === undefined ? [] : [text(strong(RUN_CARD.followUp()), formatExcludedFollowUp(plan.givenUp))];
+}
+
+function followUpBlocks(run: Run): readonly Block[] {
+  const followUp = findFollowUp(run);
+  return followUp === undefined ? [] : [text(strong(RUN_CARD.followUp()), ...richTextParts(followUp.text))];
 }
 
 function resultBlocks(run: Run): readonly Block[] {
@@ -395,30 +377,6 @@ function getStateTone(state: RunState): Tone {
     default:
       return assertNever(state);
   }
-}
-
-/** Explains the state of a run in as many whole sentences as fit in `lines`. Next steps are shown separately. */
-function explanationBlocks({ explanation, state }: Run, pkg: Packaging, lines: number = Infinity): readonly Block[] {
-  // A rejection reason is shown next to the name of the user who rejected the run.
-  // The heading of a failed run already says that nothing was changed.
-  const events = (explanation ?? []).filter(
-    (event) => event.code !== 'reason' && !(state === 'failed' && event.code === 'nothing-changed'),
-  );
-  const leftovers = formatRunEventsForCard(events.filter(isLeftover), pkg);
-  const fullText = formatRunEventsForCard(
-    events.filter((event) => !isLeftover(event)),
-    pkg,
-  );
-  const sentences = splitSentences(richTextToString(fullText));
-  const shown = takeFitting(sentences, lines);
-  const shownText =
-    shown.length === sentences.length
-      ? formatRunEventsForCard(events, pkg)
-      : joinRichText(
-          [truncateRichText(fullText, shown.join(' ').length), leftovers].filter((one) => richTextToString(one) !== ''),
-          ' ',
-        );
-  return richTextToString(shownText) === '' ? [] : [text(...richTextParts(shownText))];
 }
 
 /** Builds a table with one row per stage. Each row shows the status symbol of its least advanced member. */

@@ -95,16 +95,23 @@ export interface FileView {
   /** The last entry of the whole hash chain. */
   readonly head: { readonly sequence: number; readonly hash: string } | null;
   readonly isImage: boolean;
+  /** The file is the report of one incident, which is for readers and not for an audit. */
+  readonly isReport?: boolean;
   readonly next: string;
 }
 
 export function fileMessage(view: FileView): Message {
   const { about, format, file, bytes, entries, all, range, head, isImage, next } = view;
-  const title = TIMELINE_CARD.exported(about, format, plural(entries, 'entry', 'entries'));
+  const isReport = view.isReport === true;
+  const title = isReport
+    ? TIMELINE_CARD.report(about)
+    : TIMELINE_CARD.exported(about, format, plural(entries, 'entry', 'entries'));
   const period =
-    range === null ? [] : [text(TIMELINE_CARD.from(), time(range.from), TIMELINE_CARD.to(), time(range.to), '.')];
+    range === null || isReport
+      ? []
+      : [text(TIMELINE_CARD.from(), time(range.from), TIMELINE_CARD.to(), time(range.to), '.')];
   const size = bytes < 10_240 ? `${bytes} bytes` : `${Math.round(bytes / 1024)} KiB`;
-  const chain = head === null ? [] : [note(TIMELINE_CARD.head(head.sequence, head.hash))];
+  const chain = head === null || isReport ? [] : [note(TIMELINE_CARD.head(head.sequence, head.hash))];
   return message(title, 'neutral', [
     heading(title),
     ...(isImage ? [{ kind: 'image', alt: TIMELINE_CARD.chart(about), file } as const] : []),

@@ -2,10 +2,11 @@
  * Types and helpers for run admission (the transition to `running`) that the engine and the commands share. The check
  * itself is in `src/engine/admission/admit.ts`.
  */
+import { declaresDead } from '../common/operation-names.ts';
 import { changesMember, type StepTraitsByKind } from '../plan/step-type.ts';
 import type { ApprovalCountParams } from '../timeline/access-params.ts';
 import type { RunEvent } from '../timeline/event-payloads.ts';
-import type { Run } from './run.ts';
+import { isReplanRefused, type Run, type RunState } from './run.ts';
 import { listRunSteps, mayHaveRun } from './steps.ts';
 
 /**
@@ -38,6 +39,18 @@ export function findApprovalRequest(run: Pick<Run, 'state' | 'explanation'>): Ru
 export function canRetry({ explanation }: Pick<Run, 'explanation'>): boolean {
   const codes = (explanation ?? []).map(({ code }) => code);
   return codes.at(-1) !== 'explain' && !codes.includes('abort-and-plan');
+}
+
+/** Run states in which nothing was changed and the cluster still needs the run. */
+const REPLANNABLE_STATES: ReadonlySet<RunState> = new Set(['stale', 'expired', 'failed']);
+
+/** Whether a button can repeat the run's request. */
+export function canPlanAgain(run: Run): boolean {
+  if (!REPLANNABLE_STATES.has(run.state) || isReplanRefused(run)) return false;
+  // Scheduled work whose time has passed needs a new time, which only a command can give.
+  if ((run.endedAt ?? 0) >= (run.plan.startsAt ?? Infinity)) return false;
+  // A plan that gives members up is made only on a typed request.
+  return !declaresDead(run.strategy);
 }
 
 /** Parts of a paused run's explanation that each resume attempt replaces. */

@@ -10,7 +10,7 @@ import { listManualOverrides } from '../../domain/run/manual-override.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { reportInstanceChanges } from '../../domain/verification/instance-changes.ts';
 import { STEP_TYPES } from '../../lxd/steps.ts';
-import { formatFindingTitle } from '../../advice/finding-advice.ts';
+import { formatFindingName } from '../../advice/finding-advice.ts';
 import { formatMitigationReason } from '../../messages/runs/verification.ts';
 import type { RolledBackRun } from '../../ports/store.ts';
 import { loadInstanceEvidence } from '../admission/start-record.ts';
@@ -115,7 +115,7 @@ function reportRemainingProblem(plan: Plan, { findings, remediation }: RunSnapsh
   const [first] = remediation;
   const next = first === undefined ? '' : formatStepTitle(first, pkg);
   const command = (first && findPerformingCommand(first)) ?? buildNextCommand('status', plan.cluster);
-  return [{ code: 'not-in-step', title: formatFindingTitle(problem, pkg), next, command }];
+  return [{ code: 'not-in-step', title: formatFindingName(problem, pkg), next, command }];
 }
 
 /** This goes by the plan, because the verification can still see the temporary hold of the run itself. */

@@ -2,7 +2,7 @@
 import type { Finding } from '../../domain/finding/finding.ts';
 import { getProblemTraits } from '../../domain/finding/finding-kinds.ts';
 import type { RunEvent } from '../../domain/timeline/event-payloads.ts';
-import { formatFindingTitle } from '../../advice/finding-advice.ts';
+import { formatFindingName } from '../../advice/finding-advice.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
 
 const MAX_FINDINGS_SHOWN = 3;
@@ -11,7 +11,7 @@ export function summarizeFindings(findings: readonly Finding[], pkg: Packaging):
   const significant = findings.filter(({ severity }) => severity !== 'info');
   const shown = significant
     .slice(0, MAX_FINDINGS_SHOWN)
-    .map((finding) => ({ title: formatFindingTitle(finding, pkg), severity: finding.severity }));
+    .map((finding) => ({ title: formatFindingName(finding, pkg), severity: finding.severity }));
   return { code: 'found', findings: shown, more: significant.length - shown.length };
 }
 

@@ -71,6 +71,10 @@ export function acceptConfirm({ id }: Pick<Run, 'id'>): ConfirmDialog {
   };
 }
 
+export function resumeLabel(): string {
+  return 'Resume';
+}
+
 export function acceptLabel(): string {
   return 'Mark as complete';
 }

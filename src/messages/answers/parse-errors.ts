@@ -200,8 +200,8 @@ export function formatQuestionNotRun(command: string): string {
   return `This looks like a question, so the command was not run. To run "${command}", type it without the question mark.`;
 }
 
-export function formatTypeToRun(): string {
-  return 'Nothing was run, because this would change something. To go ahead, type the command itself.';
+export function formatDidYouMean(): string {
+  return 'Did you mean this command? It has not been run.';
 }
 
 /** `cluster` is null if the name was looked up in several clusters. */

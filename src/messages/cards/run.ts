@@ -2,7 +2,6 @@
 import { toDisplayName } from '../../domain/common/person.ts';
 import { assertNever } from '../../domain/common/assert-never.ts';
 import type { MemberName } from '../../domain/common/ids.ts';
-import type { RunEvent } from '../../domain/timeline/event-payloads.ts';
 import { type Plan, readProcedure } from '../../domain/plan/plan.ts';
 import { measuredDowntime } from '../../domain/run/downtime.ts';
 import { findInstanceOutcome } from '../../domain/run/instance-outcome.ts';
@@ -15,6 +14,7 @@ import {
 } from '../../domain/run/steps.ts';
 import { lowercaseFirst, listAll } from '../../text/grammar.ts';
 import { formatStageTitle } from '../plans/stages.ts';
+import { findPauseCause, formatPaused, formatStaleCause, listPauseEvents } from '../runs/stop-cause.ts';
 import { formatScheduledTime, formatDuration, formatDowntime } from '../../text/time.ts';
 import { formatApprovalHeadline } from './plan.ts';
 import { formatPlanLabel, formatRunAction, runNoun } from './values.ts';
@@ -36,7 +36,7 @@ export function formatRunHeadline(run: Run): string {
       if (isDaemonBack(run)) return `${getPackaging(run.plan).product} is back, verification continues`;
       return `${formatRunAction(run, 'ongoing')}, ${formatProgress(run, 'with-title')}`;
     case 'paused':
-      return `${noun} paused at ${formatProgress(run, 'number-only')}`;
+      return formatPausedHeadline(run);
     case 'succeeded':
       return `${formatSuccess(run.plan)}${findInstanceOutcome(run)?.differing[0] ? ', but not as planned' : ''}`;
     case 'accepted':
@@ -54,39 +54,24 @@ export function formatRunHeadline(run: Run): string {
     case 'superseded':
       return `plan to ${action} superseded by a newer plan`;
     case 'stale':
-      return `plan to ${action} canceled, because ${formatStaleReason(run)}`;
+      return `plan to ${action} canceled, because ${formatStaleCause(run.explanation ?? [])}`;
     default:
       return assertNever(run.state);
   }
 }
 
-const STALE_REASONS: Readonly<Partial<Record<RunEvent['code'], string>>> = {
-  'start-missed': 'Lockstep was down at the scheduled time',
-  'approvals-lapsed': 'its approval is no longer valid',
-  'approval-expired': 'its approval expired',
-  'outside-window': 'it is outside the maintenance window',
-  'other-version': 'Lockstep was updated after the approval',
-  'digest-differs': 'the stored plan differs from the approved plan',
-  'upgrade-not-done': 'its upgrade did not succeed',
-  'rollout-held': 'the rollout has stopped',
-  'other-run-open': 'another run had not ended',
-  'not-configured': 'the cluster is no longer configured',
-  'worker-lost': 'Lockstep had an internal error',
-  restored: 'Lockstep was restored from a backup',
-  'earlier-copy': "Lockstep's database may be an outdated copy",
-  'unknown-traces': "Lockstep's database is an outdated copy",
-  'held-by': 'another Lockstep installation has locked the cluster',
-  'no-marker': 'its lock could not be acquired',
-  'not-marked': 'its lock could not be acquired',
-  silent: 'a member did not respond',
-  'lease-expired': 'its lock expired',
-  'lease-lost': 'its lock was lost',
-  'marker-gone': 'its lock was lost',
-};
+function formatPausedHeadline(run: Run): string {
+  const cause = findPauseCause(run.explanation ?? [], getPackaging(run.plan));
+  if (cause !== null) return formatPaused(runNoun(run), cause);
+  const position = formatProgress(run, 'number-only');
+  const [first] = listPauseEvents(run.explanation ?? []);
+  if (first?.code !== 'step-open') return `${runNoun(run)} paused at ${position}`;
+  return `${runNoun(run)} paused, because ${position} ${first.state === 'failed' ? 'failed' : 'may not have completed'}`;
+}
 
-function formatStaleReason({ explanation }: Run): string {
-  const code = explanation?.[0]?.code;
-  return (code === undefined ? undefined : STALE_REASONS[code]) ?? 'the cluster changed after the plan was made';
+/** Names the step at which a run has paused, if its headline gives the cause instead. */
+export function formatPausedStep(run: Run, state: StepState): string {
+  return `${state === 'failed' ? 'Failed at' : 'No result for'} ${formatProgress(run, 'with-title')}.`;
 }
 
 function formatSuccess(plan: Plan): string {
@@ -222,6 +207,7 @@ export const RUN_CARD = {
   digest: (digest: string) => `Plan digest ${digest}. An approval covers exactly these commands.`,
   noneTitle: () => 'No runs yet',
   none: () => 'No runs have been recorded.',
+  now: () => 'Now: ',
   followUp: () => 'Follow-up required: ',
   abortRequested: (person: string) =>
     `${toDisplayName(person)} requested an abort. The run stops after the current step.`,

@@ -18,6 +18,7 @@ export const TIMELINE_CARD = {
   chart: (subject: string | null) => `Chart of the member states${subject === null ? '' : ` of ${subject}`} over time`,
   exported: (subject: string | null, format: string, entries: string) =>
     `${formatTimelineName(subject)} as ${format}: ${entries}`,
+  report: (subject: string | null) => `Report for ${subject ?? 'all clusters'}`,
   from: () => 'From ',
   to: () => ' to ',
   head: (sequence: number, hash: string) =>

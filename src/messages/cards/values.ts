@@ -89,10 +89,11 @@ export function formatRunType(plan: Run['plan']): string {
   return plan.strategy === 'upgrade' ? runNoun({ plan }) : formatStrategyName(plan.strategy);
 }
 
-/** Returns the command that creates a new plan of the same kind as this run. */
-export function buildReplanCommand({ cluster, plan }: Pick<Run, 'cluster' | 'plan'>): string {
+/** Returns the command that creates a new plan of the same kind as this run. `at` replaces its start time. */
+export function buildReplanCommand({ cluster, plan }: Pick<Run, 'cluster' | 'plan'>, at: string | null = null): string {
   const procedure = readProcedure(plan);
   const command = getMessages(procedure).replanCommand?.(cluster) ?? formatRequestCommand(cluster, procedure);
+  if (at !== null) return `${command} --at ${at}`;
   return plan.startsAt === undefined ? command : `${command} --at "${formatScheduledTime(plan.startsAt)}"`;
 }
 

@@ -25,7 +25,7 @@ import { clockTime, formatStrategyName } from '../cards/values.ts';
 import { shortTime, formatDuration, formatScheduledTime } from '../../text/time.ts';
 import { formatUnfinishedRecovery } from '../../procedures/recover-quorum/messages.ts';
 import { formatPlanChange, formatPlanMismatch } from '../plan-changes.ts';
-import { listTruncated, plural, quoteOutput, joinSentences } from '../../text/grammar.ts';
+import { capitalize, listTruncated, plural, quoteOutput, joinSentences } from '../../text/grammar.ts';
 import { formatUnknownCode } from '../../text/unknown-code.ts';
 import {
   formatAutoStarted,
@@ -33,7 +33,9 @@ import {
   formatInstanceOutcome,
   formatVerificationFailure,
 } from './verification.ts';
-import { formatRejection, formatStepSummary, formatStepNote } from './step.ts';
+import { formatPartialUpgrade, formatPartialUpgradeAdvice } from './partial-upgrade.ts';
+import { findStepRemedy, formatRemedy } from './remedies.ts';
+import { findStepReason, formatRejection, formatStepSummary, formatStepNote } from './step.ts';
 import { isOperation } from '../../domain/common/operation-names.ts';
 import { formatRequestCommand } from '../../domain/plan/operations/requests.ts';
 import { formatLeftChange } from './changes.ts';
@@ -69,20 +71,27 @@ interface EntryText {
 }
 
 /**
- * Formats events for a run card. Omits next steps, which the card offers as buttons, and raw step output, which is in
- * Details. Members on which a step had the same result share one sentence.
+ * Formats what happened, for a card or a reply that says separately what to do. Raw step output is in Details. Members
+ * on which a step had the same result share one sentence.
  */
-export function formatRunEventsForCard(payload: readonly RunEvent[], pkg: Packaging): RichText {
+export function formatRunFacts(payload: readonly RunEvent[], pkg: Packaging): RichText {
+  return formatBriefly(payload, pkg, () => null);
+}
+
+/** Like `formatRunFacts`, but each fact is followed by its advice. */
+export function formatRunFactsWithAdvice(payload: readonly RunEvent[], pkg: Packaging): RichText {
+  return formatBriefly(payload, pkg, formatAdvice);
+}
+
+function formatBriefly(payload: readonly RunEvent[], pkg: Packaging, advise: typeof formatAdvice): RichText {
   const open = payload.filter((one) => one.code === 'step-open');
   const sentences = payload.flatMap((one): readonly RichText[] => {
     if (isNextStep(one)) return [];
-    if (one.code !== 'step-open') return [formatSentence(withDisplayName(one), pkg)];
+    if (one.code !== 'step-open') return [addAdvice(formatFact(withDisplayName(one), pkg), advise(one, pkg))];
     const sameResult = open.filter((other) => buildResultKey(other, pkg) === buildResultKey(one, pkg));
-    return sameResult[0] === one
-      ? [
-          `${formatStepOutcome(one, listTruncated(sameResult.map(({ member }) => member)))}: ${formatNote(one, pkg, formatStepSummary)}.`,
-        ]
-      : [];
+    if (sameResult[0] !== one) return [];
+    const outcome = formatStepOutcome(one, listTruncated(sameResult.map(({ member }) => member)));
+    return [addAdvice(`${outcome}: ${formatNote(one, pkg, formatStepSummary)}.`, advise(one, pkg))];
   });
   return joinRichText(sentences, ' ');
 }
@@ -96,10 +105,11 @@ function buildResultKey(step: RunEventFields['step-open'], pkg: Packaging): stri
 }
 
 function formatStepOutcome({ title, state }: RunEventFields['step-open'], where: string): string {
-  if (state === 'failed') return `"${title}" failed on ${where}`;
+  const place = title.endsWith(` on ${where}`) ? '' : ` on ${where}`;
+  if (state === 'failed') return `"${title}" failed${place}`;
   return state === 'unknown'
-    ? `The result of "${title}" on ${where} is unknown`
-    : `"${title}" on ${where} is ${state === 'started' ? 'running' : state}`;
+    ? `The result of "${title}"${place} is unknown`
+    : `"${title}"${place} is ${state === 'started' ? 'running' : state}`;
 }
 
 function formatNote({ note }: RunEventFields['step-open'], pkg: Packaging, format = formatStepNote): string {
@@ -171,7 +181,37 @@ function formatNextStep<C extends RemediationCode>(payload: RunEvent<C>): RichTe
   return NEXT_STEP_MESSAGES[payload.code](payload);
 }
 
-function formatSentence<C extends SentenceCode>(payload: RunEvent<C>, pkg: Packaging): RichText {
+function formatSentence(payload: Exclude<RunEvent, RunEvent<RemediationCode>>, pkg: Packaging): RichText {
+  return addAdvice(formatFact(payload, pkg), formatAdvice(payload, pkg));
+}
+
+function addAdvice(fact: RichText, advice: RichText | null): RichText {
+  return advice === null ? fact : richText`${fact} ${advice}`;
+}
+
+/** Says what to do about an event, for text that has no Now line. */
+function formatAdvice(event: RunEvent, pkg: Packaging): RichText | null {
+  switch (event.code) {
+    case 'step-open': {
+      const remedy = findStepRemedy(findStepReason(event.note), pkg);
+      return remedy === undefined ? null : `${capitalize(formatRemedy(remedy, { retry: 'retry', abort: 'abort' }))}.`;
+    }
+    case 'patch-spent':
+      return richText`For a new plan, run ${lxdCommand(`abort ${event.run}`)} and then ${lxdCommand(`recover ${event.cluster}`)}.`;
+    case 'host-not-back':
+      return `Check the host's console${event.isEnding ? '' : ', then retry: that only waits again and never repeats the reboot'}.`;
+    case 'upgrade-split':
+      return formatPartialUpgradeAdvice(event, pkg);
+    case 'not-in-step':
+      return event.command === undefined
+        ? `${event.next}.`
+        : richText`${event.next === '' ? 'Run' : `${event.next}:`} ${lxdCommand(formatNextCommand(event.command))}.`;
+    default:
+      return null;
+  }
+}
+
+function formatFact<C extends SentenceCode>(payload: RunEvent<C>, pkg: Packaging): RichText {
   return Object.hasOwn(EVENT_MESSAGES, payload.code)
     ? EVENT_MESSAGES[payload.code](payload, pkg)
     : formatUnknownCode(payload);
@@ -339,8 +379,8 @@ const EVENT_MESSAGES: EventFormatters<SentenceCode> = {
       `Waiting up to ${formatDuration(waitS * 1000)} before "${title}".`,
       ...reasons.map(({ text }) => text),
     ),
-  'patch-spent': ({ run, cluster }) =>
-    richText`The patch file is gone, but the cluster database is still unchanged. This run will not write the patch again, so a retry only repeats the wait. For a new plan, run ${lxdCommand(`abort ${run}`)} and then ${lxdCommand(`recover ${cluster}`)}.`,
+  'patch-spent': () =>
+    'The patch file is gone, but the cluster database is still unchanged. This run will not write the patch again, so a retry only repeats the wait.',
   'end-missed': () => 'All steps completed, but the final verification failed.',
   unmet: ({ unmet }, pkg) => formatVerificationFailure(unmet, pkg),
   more: ({ count }) => `${plural(count, 'more problem')} not shown.`,
@@ -379,8 +419,7 @@ const EVENT_MESSAGES: EventFormatters<SentenceCode> = {
     isSure
       ? `This run still holds snap refreshes on ${members.join(', ')}. To release the hold, run "${formatSnapCommand({ of: 'release-hold' })}".`
       : `This run may still hold snap refreshes on ${members.join(', ')}. Check with "snap list lxd". To release the hold, run "${formatSnapCommand({ of: 'release-hold' })}".`,
-  'host-not-back': ({ member, isEnding }) =>
-    `${member} has not come back from its reboot. Check the host's console${isEnding ? '' : ', then retry: that only waits again and never repeats the reboot'}.`,
+  'host-not-back': ({ member }) => `${member} has not come back from its reboot.`,
   'still-evacuated': ({ cluster, member, isPartial, isEnding }) => {
     const state = `${member} ${isPartial ? 'may be partly evacuated' : 'is still evacuated'}.`;
     // A failed evacuation can reset the member's state, and `status` then cannot tell that instances have moved.
@@ -421,14 +460,13 @@ const EVENT_MESSAGES: EventFormatters<SentenceCode> = {
   'instances-started': ({ started }, pkg) => formatAutoStarted(started, pkg),
   'instances-changed': ({ changes }) => formatInstanceChanges(changes),
   instances: formatInstanceOutcome,
-  'not-in-step': ({ title, next, command, isHealthy }) =>
-    richText`${isHealthy ? '' : 'The cluster is not healthy yet: '}${title}. ${command === undefined ? next : richText`${next}: ${lxdCommand(formatNextCommand(command))}`}.`,
+  'not-in-step': ({ title, isHealthy }) => `${isHealthy ? '' : 'The cluster is not healthy yet. '}${title}.`,
   vouched: ({ by, steps }) =>
     `Marked as done by ${by}, not verified by Lockstep: ${steps.map(({ id, member }) => `${id} on ${member}`).join(', ')}.`,
   found: ({ findings, more }) => {
     if (findings.length === 0) return 'The latest probe found no problems.';
-    const titles = findings.map(({ title, severity }) => `${title} (${severity})`).join('; ');
-    return `Current findings: ${titles}${more === 0 ? '' : `; and ${more} more`}.`;
+    const titles = findings.map(({ title, severity }) => `${title} (${severity}).`);
+    return joinSentences(`The latest probe found ${plural(findings.length + more, 'problem')}.`, ...titles);
   },
 
   'draft-again': (advice) => richText`Create a new plan: ${lxdCommand(formatReplanCommand(advice))}`,
@@ -455,23 +493,6 @@ function formatUnfinishedApt({ run, member, daemon }: RunEventFields['apt-unfini
     unknown: `Do not stop or restart instances on ${member} until the installation is complete, because they may not start again.`,
   };
   return `${states[daemon]} The log of apt is ${pkg.commonDir}/lockstep/${run}/apt.log.`;
-}
-
-function formatPartialUpgrade(event: RunEventFields['upgrade-split'], pkg: Packaging): RichText {
-  const { cluster, have, lack, revision, to, hasEnded } = event;
-  const split = `The new ${pkg.product} is installed on ${have.join(', ')} but not on ${lack.join(', ')}.`;
-  const finish = lxdCommand(`upgrade ${cluster}${typeof to === 'string' ? ` --to ${to}` : ''}`);
-  const back = lxdCommand(`upgrade ${cluster} --to ${revision ?? 'REVISION'}`);
-  if (!pkg.hasSnapd) {
-    const choice =
-      revision === null ? '' : richText` To roll back${hasEnded === true ? '' : ', abort and run'}: ${back}`;
-    return hasEnded === true
-      ? richText`${split} Finish with ${finish}.${choice}`
-      : richText`${split} Retry to upgrade the rest. Members on which apt has not run yet may otherwise upgrade themselves 30 min after the start.${choice}`;
-  }
-  return hasEnded === true
-    ? richText`${split} Within 30 min, finish with ${finish} or roll back with ${back}, or LXD may refresh itself.`
-    : richText`${split} Retry to upgrade the rest, or abort this run and roll back with ${back}. Decide within 30 min, or LXD may refresh itself.`;
 }
 
 function formatRequiredApprovals(needs: number | 'glass'): string {

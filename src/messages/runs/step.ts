@@ -13,9 +13,64 @@ export function formatStepNote(note: StepNote, pkg: Packaging): string {
   return formatResult(note, (one) => formatAnswerInFull(one, pkg));
 }
 
-/** Formats a step result for a card, without the script's raw output. */
+/** Formats a step result for a card, without the script's raw output and without advice. */
 export function formatStepSummary(note: StepNote, pkg: Packaging): string {
   return formatResult(note, (one) => summarizeAnswer(one, pkg));
+}
+
+/** Returns the result that a timeout, an unsent attempt or a later check has wrapped. */
+function unwrapNote(note: StepNote): StepNote {
+  if (note.code === 'limit') return unwrapNote(note.last);
+  if (note.code === 'not-sent' || note.code === 'transfer-failed') return unwrapNote(note.why);
+  return note.code === 'looked' || note.code === 'looked-in-vain' ? unwrapNote(note.look) : note;
+}
+
+function findValues(note: StepNote | null): ScriptAnswer['values'] {
+  const result = note === null ? null : unwrapNote(note);
+  return result?.code === 'answer' ? result.values : {};
+}
+
+/** Returns the `reason=CODE` that the step's script printed, or an empty string. */
+export function findStepReason(note: StepNote | null): string {
+  return findValues(note)['reason'] ?? '';
+}
+
+const CONNECTION_PROBLEMS: ReadonlySet<StepNote['code']> = new Set([
+  'connection-lost',
+  'unreachable',
+  'login-refused',
+  'sudo-refused',
+  'host-key',
+]);
+
+export function isConnectionProblem(note: StepNote | null): boolean {
+  return note !== null && CONNECTION_PROBLEMS.has(unwrapNote(note).code);
+}
+
+/** Returns the cause of a step's result as a clause in Lockstep's own words, or null if it has none. */
+export function findStepCause(note: StepNote | null, pkg: Packaging): string | null {
+  // A copy can fail on another member than the step's.
+  if (note === null || note.code === 'transfer-failed') return null;
+  const result = unwrapNote(note);
+  const cause =
+    isConnectionProblem(result) || result.code === 'cut-off'
+      ? formatStepSummary(result, pkg)
+      : explainStepReason(findStepReason(result), pkg);
+  if (cause === null || note.code !== 'limit') return cause;
+  return `after ${formatDuration(note.seconds * 1000)}, ${cause}`;
+}
+
+/** Returns the member's own error and the names that the step listed, as sentences. */
+export function listStepEvidence({
+  member,
+  note,
+}: {
+  readonly member: string;
+  readonly note: StepNote | null;
+}): readonly string[] {
+  const values = findValues(note);
+  const error = formatMemberError(values);
+  return [...(error === '' ? [] : [`${member} reported${error}`]), ...formatLists(values).map((list) => `${list}.`)];
 }
 
 /** Says why a member refused a request and how to fix that. The text follows the word "because". */
@@ -124,10 +179,13 @@ function formatAnswerInFull({ status, values }: ScriptAnswer, pkg: Packaging): s
 function summarizeAnswer({ status, values }: ScriptAnswer, pkg: Packaging): string {
   const meaning = STATUS_MESSAGES.get(status) ?? `the script ended with status "${status}"`;
   const explanation = explainStepReason(values['reason'] ?? '', pkg) ?? `${meaning} (see Details for the output)`;
-  const lists = [...LIST_LABELS].flatMap(([key, label]) =>
-    values[key] === undefined ? [] : `. ${label}: ${values[key].replaceAll(',', ', ')}`,
+  return [`${explanation}${formatMemberError(values)}`, ...formatLists(values)].join('. ');
+}
+
+function formatLists(values: ScriptAnswer['values']): readonly string[] {
+  return [...LIST_LABELS].flatMap(([key, label]) =>
+    values[key] === undefined ? [] : `${label}: ${values[key].replaceAll(',', ', ')}`,
   );
-  return `${explanation}${formatMemberError(values)}${lists.join('')}`;
 }
 
 /** The result values that list instances, resources or packages. `stopped` is left to the engine, which sees all members. */

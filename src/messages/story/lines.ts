@@ -14,17 +14,11 @@ import type { Run } from '../../domain/run/run.ts';
 import { listAffectedMembers } from '../../domain/run/steps.ts';
 import { lacksOnlyConfirmation } from '../../domain/timeline/thread.ts';
 import { BREAK_GLASS_PREFIX, isByLockstep, type TimelineEntry } from '../../domain/timeline/timeline.ts';
-import {
-  capitalize,
-  inflect,
-  listTruncated,
-  lowercaseFirst,
-  splitSentences,
-  truncateTitle,
-} from '../../text/grammar.ts';
+import { capitalize, inflect, listTruncated, splitSentences, truncateTitle } from '../../text/grammar.ts';
 import { formatDuration, formatScheduledTime } from '../../text/time.ts';
 import { formatRunAction } from '../cards/values.ts';
-import { formatRunEventsForCard, isRunEvent } from '../runs/run.ts';
+import { formatRunFacts, isRunEvent } from '../runs/run.ts';
+import { findPauseCause, formatPaused } from '../runs/stop-cause.ts';
 
 /** About two lines on a phone. What a user wrote may be longer. */
 const MAX_EVENT_LENGTH = 80;
@@ -88,7 +82,7 @@ type LineFormatter<C extends RunEvent['code']> = (
 const RUN_LINES: { readonly [C in RunEvent['code']]?: LineFormatter<C> } = {
   'plan-refused': ({ strategy = 'recover' }, { who }) => `Lockstep refused ${who}'s request for "${strategy}"`,
   'approval-asked': ({ why }, { who, what, run }) =>
- `${who} ${run === undefined ? `requested ${what}` : `asked to ${formatRunAction(run, 'base')}`}${quote(why)}`,
+    `${who} ${run === undefined ? `requested ${what}` : `asked to ${formatRunAction(run, 'base')}`}${quote(why)}`,
   approved: formatApproval,
   reapproved: formatApproval,
   rejected: ({ why }, { who, plan }) => `${who} rejected ${plan}${quote(why)}`,
@@ -107,6 +101,8 @@ const RUN_LINES: { readonly [C in RunEvent['code']]?: LineFormatter<C> } = {
   stands({ as }, { what, plan, run }, details) {
     const by = details.find((one) => one.code === 'aborted')?.by ?? null;
     if (by !== null) return `${toDisplayName(by)} aborted ${what}`;
+    const cause = as === 'paused' ? findPauseCause(details, getPackaging(run?.plan ?? {})) : null;
+    if (cause?.covers.some(({ code }) => code === 'step-open') === true) return formatPaused(capitalize(what), cause);
     const subject = as === 'stale' || as === 'never-started' ? plan : what;
     return joinLine(`${capitalize(subject)} ${RUN_STATES[as]}`, formatCause(details, run));
   },
@@ -122,7 +118,8 @@ const RUN_LINES: { readonly [C in RunEvent['code']]?: LineFormatter<C> } = {
       formatReturn(run),
       run === undefined ? null : formatInstanceFate(run),
       ...details.flatMap((one) => (one.code === 'instances' ? formatInstanceOutcome(one) : [])),
-      open === undefined ? null : `Still open: ${shorten(open.title)}`,
+      open === undefined || open.isHealthy === true ? null : 'The cluster is not healthy yet',
+      open === undefined ? null : shorten(open.title),
     );
   },
 };
@@ -161,7 +158,7 @@ const RUN_STATES: Readonly<Record<RunEvent<'stands'>['as'], string>> = {
 };
 
 function formatDetails(details: readonly RunEvent[], run: Run | undefined): string {
-  return richTextToString(formatRunEventsForCard(details, getPackaging(run?.plan ?? {})));
+  return richTextToString(formatRunFacts(details, getPackaging(run?.plan ?? {})));
 }
 
 /** Returns the first reason for a run's state. Its card has the rest. */
@@ -178,7 +175,8 @@ function formatReturn(run: Run | undefined): string | null {
 }
 
 function formatIncidentEvent(entry: TimelineEntry, event: IncidentEvent, who: string): string {
-  if (event.code === 'incident-opened') return `${who} opened a ${event.severity} incident: ${shorten(event.title)}`;
+  if (event.code === 'incident-opened')
+    return joinLine(`${who} opened a ${event.severity} incident`, shorten(event.title));
   if (event.code === 'incident-lead') return `${toDisplayName(event.who)} leads the incident`;
   if (event.code === 'incident-unacknowledged') return 'The incident must be acknowledged again';
   if (event.code === 'incident-title') return `${who} gave the incident a new title${quote(event.title)}`;
@@ -188,12 +186,11 @@ function formatIncidentEvent(entry: TimelineEntry, event: IncidentEvent, who: st
     const action = 'severity' in event ? `set the severity to ${event.severity}` : `${verb} the incident`;
     return `${who} ${action}${quote(event.why)}${'remaining' in event ? `. ${event.remaining}` : ''}`;
   }
-  if (event.code === 'incident-resolved' && event.why !== null)
-    return `The incident is resolved: ${lowercaseFirst(event.why)}`;
+  if (event.code === 'incident-resolved' && event.why !== null) return joinLine('The incident is resolved', event.why);
   // The end of the run, just before, is the reason for a mitigation.
-  const why =
-    event.why === null || event.code === 'incident-mitigated' ? '' : `: ${lowercaseFirst(shorten(event.why))}`;
-  return `The incident is ${'severity' in event && event.code !== 'incident-reopened' ? `now ${event.severity}` : verb}${why}`;
+  const why = event.why === null || event.code === 'incident-mitigated' ? null : shorten(event.why);
+  const state = 'severity' in event && event.code !== 'incident-reopened' ? `now ${event.severity}` : verb;
+  return joinLine(`The incident is ${state}`, why);
 }
 
 const STATE_WORDS: Readonly<Record<NonNullable<TimelineEntry['state']>, string>> = {

@@ -52,5 +52,5 @@ function dropKnownTitle(opening: StoryEvent, earlier: readonly StoryEvent[]): St
   const title = shorten(payload.title);
   const cause = earlier.findLast(({ entry }) => entry.kind === 'finding-appeared' || entry.kind === 'watch-said');
   const isKnown = cause?.entry.cluster === opening.entry.cluster && shorten(cause.entry.text) === title;
-  return isKnown ? { ...opening, line: opening.line.replace(`: ${title}`, '') } : opening;
+  return isKnown ? { ...opening, line: opening.line.replace(`. ${title}.`, '') } : opening;
 }

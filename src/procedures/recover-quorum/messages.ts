@@ -36,7 +36,7 @@ export const RECOVER_QUORUM_MESSAGES: ProcedureMessages<'recover-quorum'> = {
     const them = inflect(members.length, 'it', 'them');
     return {
       commands,
-      text: richText`Keep ${listTruncated(members)} off: this cluster has locked ${them} out, but ${pkg.product} there can still start instances. Remove ${them} from the cluster with ${joinRichText(commands.map(lxdCommand), ', then ')}.`,
+      text: richText`keep ${listTruncated(members)} off: this cluster has locked ${them} out, but ${pkg.product} there can still start instances. Remove ${them} from the cluster with ${joinRichText(commands.map(lxdCommand), ', then ')}.`,
     };
   },
 };
@@ -166,15 +166,15 @@ export const RECOVER_QUORUM_REFUSALS: RefusalMessages<keyof RecoverQuorumRefusal
 /** Explains each `reason=CODE` of a quorum recovery's steps, and of the guards that they share with a resync. */
 export function getRecoverQuorumReasons(pkg: Packaging): Readonly<Record<string, string>> {
   return {
-    'changed-since-backup': 'the database files have changed since the backup; abort this run and plan again',
+    'changed-since-backup': 'the database files have changed since the backup',
     'has-leader': `the cluster database responds again, so ${pkg.product} was left running`,
-    'lxd-started': `${pkg.product} has started again since this run stopped it; abort this run and plan again`,
+    'lxd-started': `${pkg.product} has started again since this run stopped it`,
     'not-a-raft-log': 'the copied archive is not a raft log',
     'not-locked-out': `${pkg.product} did not apply patch.local.sql, which locks the dead members out`,
     'not-rewritten': 'the member is not the only voter of its raft configuration',
     'raft-log-differs': 'the raft log differs from the copied one',
     'raft-nodes-unread': `"${pkg.daemon} cluster show" failed`,
     'rewrite-failed': `${pkg.product} could not rewrite the raft configuration`,
-    'socket-active': `${pkg.product}'s socket is active, so any client could start ${pkg.product}; stop ${pkg.socket}`,
+    'socket-active': `${pkg.product}'s socket is active, so any client could start ${pkg.product}`,
   };
 }

@@ -8,7 +8,7 @@ import { formatStopNote } from '../../text/stop-gate.ts';
 import { formatScheduledTime } from '../../text/time.ts';
 import type { RunningOperation } from '../../domain/observation/maintenance-facts.ts';
 import type { RefusalMessages } from '../../text/refusal-messages.ts';
-import { formatUnaffectedInstances } from '../shared/messages.ts';
+import { formatUnaffectedInstances, listSkippedWarnings } from '../shared/messages.ts';
 import type { Impact, ProcedureMessages } from '../procedure.ts';
 import { getPackaging, type Packaging } from '../../domain/observation/packaging.ts';
 
@@ -72,11 +72,7 @@ function describeDaemons(plan: Plan, { details, skipped = [] }: Restart): Impact
       ...(work ?? []).map(({ member, note }) => formatStopNote(member, note, pkg)),
       ...(sessions === 0 || work !== undefined ? [] : [`${plural(sessions, 'exec or console session')} will end.`]),
       ...(details.hung.length === 0 ? [] : [`Any operation in progress on ${listTruncated(details.hung)} is lost.`]),
-      ...(skipped.length === 0
-        ? []
-        : [
-            `${listTruncated(skipped)} ${inflect(skipped.length, 'is', 'are')} left out, as unreachable or declared dead.`,
-          ]),
+      ...listSkippedWarnings(skipped),
     ],
   };
 }

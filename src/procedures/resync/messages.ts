@@ -4,7 +4,7 @@ import type { ResyncRefusals } from '../../domain/plan/operations/resync.ts';
 import type { PlanStage } from '../../domain/plan/step.ts';
 import { inflect, listTruncated } from '../../text/grammar.ts';
 import type { RefusalMessages } from '../../text/refusal-messages.ts';
-import { formatUnaffectedInstances } from '../shared/messages.ts';
+import { formatUnaffectedInstances, listSkippedWarnings } from '../shared/messages.ts';
 import type { ProcedureMessages } from '../procedure.ts';
 import { getPackaging, type Packaging } from '../../domain/observation/packaging.ts';
 
@@ -32,13 +32,7 @@ export const RESYNC_MESSAGES: ProcedureMessages<'resync'> = {
       downtime: restartsLeader ? 'The whole API is down for a few seconds while the leader restarts.' : 'None.',
       instances: formatUnaffectedInstances(plan, pkg),
       rollback: `Not needed. The old files stay in the backup on ${member}.`,
-      warnings: [
-        ...(skipped.length === 0
-          ? []
-          : [
-              `${listTruncated(skipped)} ${inflect(skipped.length, 'is', 'are')} left out, as unreachable or declared dead.`,
-            ]),
-      ],
+      warnings: [...listSkippedWarnings(skipped)],
     };
   },
   verified: (operation, pkg) =>

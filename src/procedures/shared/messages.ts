@@ -123,3 +123,9 @@ export const NEWER_OPERATION_MESSAGES: ProcedureMessages<RunType> = {
   describe: () => ({ action: UNKNOWN, downtime: UNKNOWN, instances: UNKNOWN, rollback: UNKNOWN }),
   verified: () => 'The result was verified.',
 };
+
+/** A plan skips a member that is unreachable or was declared dead, and does not record which. */
+export function listSkippedWarnings(skipped: readonly string[]): readonly string[] {
+  if (skipped.length === 0) return [];
+  return [`${listTruncated(skipped)} ${inflect(skipped.length, 'is', 'are')} unavailable and will be skipped.`];
+}

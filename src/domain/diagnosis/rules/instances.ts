@@ -317,8 +317,13 @@ const COPIES = acrossMembers(
   has('instances'),
   (_, { running }, { subject }) => (running.get(subject ?? '')?.length ?? 0) < 2,
 );
-const PLACEMENT = onMember(has('instances'), (_, { placement, running }, { subject }) => {
-  return !running.has(subject ?? '') || (placement.isComplete && placement.moving.size + placement.changing.size === 0);
+/** An operation can hide a stray instance, but not one that runs where it is recorded, on a member in service. */
+const PLACEMENT = onMember(has('instances'), ({ member, liveRow }, { placement, running }, { subject }) => {
+  const copies = running.get(subject ?? '');
+  if (copies === undefined) return true;
+  if (!placement.isComplete) return false;
+  const isAtHome = copies.every((copy) => copy.member === member && placement.locations.get(copy.name) === member);
+  return (isAtHome && liveRow?.state === 'created') || placement.moving.size + placement.changing.size === 0;
 });
 
 export const INSTANCES_SOURCES: SourceTable<InstancesParams> = {

@@ -1,0 +1,139 @@
+/** The Now line of a run card: what to do, and which button to press. */
+import { lxdCommand, type RichText, richText } from '../../domain/common/rich-text.ts';
+import { getPackaging, type Packaging } from '../../domain/observation/packaging.ts';
+import { formatNextCommand } from '../../domain/remediation/next-command.ts';
+import { canPlanAgain, canRetry, findApprovalRequest } from '../../domain/run/admission.ts';
+import { findStartBlock, isReplanRefused, listOpenSteps, type Run } from '../../domain/run/run.ts';
+import type { RunEvent } from '../../domain/timeline/event-payloads.ts';
+import { listTruncated, lowercaseFirst } from '../../text/grammar.ts';
+import { abortLabel, approveLabel, cancelLabel, planAgainLabel, resumeLabel, retryLabel } from '../answers/buttons.ts';
+import { formatPartialUpgradeAdvice } from '../runs/partial-upgrade.ts';
+import { findStepRemedy, formatRemedy, type StepRemedy } from '../runs/remedies.ts';
+import { findStepReason, isConnectionProblem } from '../runs/step.ts';
+import { listPauseEvents } from '../runs/stop-cause.ts';
+import { buildReplanCommand } from './values.ts';
+
+const PRESS_ABORT = `press ${abortLabel(false)}`;
+const CHECK_STATUS = 'press Check status to see what the cluster needs';
+
+/** Returns null if the run needs nothing from an operator. */
+export function formatRunNow(run: Run): RichText | null {
+  const events = listPauseEvents(run.explanation ?? []);
+  switch (run.state) {
+    case 'approved':
+      return findStartBlock(run) === undefined ? null : `resolve this before the start, or press ${cancelLabel()}.`;
+    case 'paused':
+      return adviseOnPause(run, events);
+    case 'failed':
+    case 'stale':
+    case 'expired':
+      return adviseNewPlan(run, events);
+    case 'aborted':
+    case 'accepted':
+      return adviseAfterEarlyEnd(run, events);
+    case 'succeeded':
+      return adviseOnRemainingProblem(events);
+    default:
+      return null;
+  }
+}
+
+function findEvent<C extends RunEvent['code']>(events: readonly RunEvent[], code: C): RunEvent<C> | undefined {
+  return events.find((event): event is RunEvent<C> & RunEvent => event.code === code);
+}
+
+function adviseOnPause(run: Run, events: readonly RunEvent[]): RichText {
+  const status = lxdCommand(`status ${run.cluster}`);
+  if (findApprovalRequest(run) !== undefined) return `to continue, an approver must press ${approveLabel(run.plan)}.`;
+  if (events.at(-1)?.code === 'explain')
+    return 'press Explain and follow its steps, because an instance may run twice.';
+  if (!canRetry(run)) return richText`${PRESS_ABORT}, because this run cannot continue. Then run ${status}.`;
+  if (findEvent(events, 'patch-spent') !== undefined)
+    return richText`${PRESS_ABORT}, then run ${lxdCommand(`recover ${run.cluster}`)} for a new plan.`;
+  const retry = `press ${formatRetryButton(run)}`;
+  const advice = adviseRetry(run, events, retry);
+  const split = findEvent(events, 'upgrade-split');
+  return split === undefined
+    ? advice
+    : richText`${advice} ${formatPartialUpgradeAdvice(split, getPackaging(run.plan))}`;
+}
+
+function formatRetryButton(run: Run): string {
+  const [step, other] = listOpenSteps(run);
+  if (step === undefined) return resumeLabel();
+  const label = retryLabel({ stage: 0, member: step.member, isAlone: true });
+  return other === undefined ? label : `${label} for each member`;
+}
+
+/** Says what must come before a retry. That depends on the first event, which is the cause of the pause. */
+function adviseRetry(run: Run, events: readonly RunEvent[], retry: string): RichText {
+  const status = lxdCommand(`status ${run.cluster}`);
+  switch (events[0]?.code) {
+    case 'step-open':
+    case 'ready-to-resume':
+      return findEvent(events, 'step-open') === undefined ? `${retry}.` : adviseOnOpenSteps(run, events, retry);
+    case 'not-in-step':
+    case 'end-missed':
+      return richText`fix what ${status} shows, then ${retry} to verify again.`;
+    case 'gate-closed':
+    case 'held-by':
+    case 'lock-rejected':
+    case 'no-marker':
+    case 'not-marked':
+    case 'outside-window':
+    case 'silent':
+      return `once that is resolved, ${retry}.`;
+    default:
+      return richText`check the cluster with ${status}, then ${retry}.`;
+  }
+}
+
+function adviseOnOpenSteps(run: Run, events: readonly RunEvent[], retry: string): RichText {
+  const steps = events.filter((event) => event.code === 'step-open');
+  const members = listTruncated([...new Set(steps.map(({ member }) => member))]);
+  const remedy = findRemedy(events, getPackaging(run.plan));
+  if (remedy !== undefined) return `${formatRemedy(remedy, { retry, abort: PRESS_ABORT })}.`;
+  const host = findEvent(events, 'host-not-back')?.member;
+  if (host !== undefined) return `check ${host}'s console, then ${retry}. It will not reboot ${host} again.`;
+  if (steps.every(({ note }) => isConnectionProblem(note))) return `check the SSH access to ${members}, then ${retry}.`;
+  return `see Details and fix the cause on ${members}, then ${retry}.`;
+}
+
+/** If the members failed for different reasons, one that rules out a retry counts most. */
+function findRemedy(events: readonly RunEvent[], pkg: Packaging): StepRemedy | undefined {
+  const remedies = events.flatMap((event) =>
+    event.code === 'step-open' ? (findStepRemedy(findStepReason(event.note), pkg) ?? []) : [],
+  );
+  return remedies.find(({ afterAbort }) => afterAbort !== undefined) ?? remedies[0];
+}
+
+function adviseNewPlan(run: Run, events: readonly RunEvent[]): RichText {
+  if (isReplanRefused(run)) {
+    const cluster = findEvent(events, 'look')?.cluster ?? run.cluster;
+    return cluster === run.cluster ? `${CHECK_STATUS}.` : richText`run ${lxdCommand(`status ${cluster}`)}.`;
+  }
+  const command = buildReplanCommand(run, run.plan.startsAt === undefined ? null : '<time>');
+  const replan = canPlanAgain(run) ? `press ${planAgainLabel()}` : richText`run ${lxdCommand(command)}`;
+  if (run.state !== 'failed') return richText`if this is still needed, ${replan}.`;
+  const remedy = findRemedy(events, getPackaging(run.plan));
+  if (remedy?.afterAbort !== undefined) return `${CHECK_STATUS}.`;
+  return richText`${remedy?.fix ?? 'fix the cause'}, then ${replan}.`;
+}
+
+function adviseAfterEarlyEnd(run: Run, events: readonly RunEvent[]): RichText | null {
+  if (run.startedAt === null) return null;
+  const split = findEvent(events, 'upgrade-split');
+  if (split !== undefined)
+    return richText`bring all members to one version. ${formatPartialUpgradeAdvice(split, getPackaging(run.plan))}`;
+  const host = findEvent(events, 'host-not-back')?.member;
+  return host === undefined ? `${CHECK_STATUS}.` : `check ${host}'s console, then ${CHECK_STATUS}.`;
+}
+
+function adviseOnRemainingProblem(events: readonly RunEvent[]): RichText | null {
+  const problem = findEvent(events, 'not-in-step');
+  if (problem === undefined) return null;
+  const step = lowercaseFirst(problem.next);
+  if (problem.command === undefined) return step === '' ? null : `${step}.`;
+  const command = lxdCommand(formatNextCommand(problem.command));
+  return step === '' ? richText`run ${command}.` : richText`${step}: ${command}`;
+}

@@ -1,0 +1,84 @@
+/** Says what an operator must do about each `reason=CODE` of a step that calls for more than a retry. */
+import type { Packaging } from '../../domain/observation/packaging.ts';
+
+export interface StepRemedy {
+  /** What to do first, as in `change the apt pin`. */
+  readonly fix?: string;
+  /** Set if no retry can succeed. It says what to do after the abort, as in `plan again`. */
+  readonly afterAbort?: string;
+  /** A sentence about the other choice that the operator has. */
+  readonly alternative?: string;
+}
+
+const PLAN_AGAIN = { afterAbort: 'plan again' };
+const LEAVE_MEMBER = { afterAbort: 'check the member with "status"' };
+const REPAIR_CERTIFICATE = { afterAbort: 'request renew-certificate again' };
+const WAIT = { fix: 'wait for that to finish' };
+
+function getRemedies(pkg: Packaging): Readonly<Record<string, StepRemedy>> {
+  const repairResources = { fix: `repair what "${pkg.client} warning list" shows` };
+  return {
+    'apt-running': WAIT,
+    'ceph-command': { fix: 'repair what "ceph status" shows on the member' },
+    'certificate-busy': WAIT,
+    'certificate-differs': REPAIR_CERTIFICATE,
+    'certificate-not-loaded': REPAIR_CERTIFICATE,
+    'change-failed': { fix: 'find the cause with "snap tasks" and the change ID' },
+    'change-in-progress': WAIT,
+    'changed-since-backup': PLAN_AGAIN,
+    'copy-left': {
+      fix: 'delete the temporary instance if the original exists or was deleted on purpose, and otherwise rename it',
+    },
+    'disk-low': { fix: 'free some disk space' },
+    'dpkg-locked': { fix: 'wait for that program to finish' },
+    'dpkg-unfinished': { fix: 'repair what "dpkg --audit" lists' },
+    'evacuate-stuck': { fix: 'fix the cause', afterAbort: 'restore the member and plan again' },
+    'frozen-away': { fix: `unfreeze it with "${pkg.client} start"` },
+    'has-leader': { afterAbort: 'check the cluster with "status"' },
+    'host-answers': { fix: "power the dead member's host off" },
+    inhibited: { fix: 'wait for the program that "systemd-inhibit --list" shows to finish' },
+    'lxd-started': PLAN_AGAIN,
+    'maintenance-running': WAIT,
+    'may-run-elsewhere': { fix: 'run "status" before you start that instance' },
+    'member-answers': LEAVE_MEMBER,
+    'member-heartbeat': LEAVE_MEMBER,
+    'none-running': {
+      fix: 'find out why they stopped',
+      alternative: 'Mark the step as done only if users stopped them.',
+    },
+    'operation-running': WAIT,
+    pinned: { fix: 'change the apt pin' },
+    'records-changed': PLAN_AGAIN,
+    'removal-running': WAIT,
+    'resources-down': repairResources,
+    session: { fix: 'close that session' },
+    'socket-active': { fix: `stop ${pkg.socket}` },
+    'start-failed': { fix: `start ${pkg.product} as "status" advises`, alternative: 'A retry alone only waits.' },
+    'still-running': {
+      fix: 'move or stop those instances',
+      alternative: 'Or abort, restore the member and plan again.',
+    },
+    'still-there': { fix: `fix what ${pkg.product}'s log on the member shows` },
+    tidying: WAIT,
+    unavailable: repairResources,
+    unkillable: { fix: 'check "dmesg" on the member' },
+  };
+}
+
+export function findStepRemedy(reason: string, pkg: Packaging): StepRemedy | undefined {
+  const remedies = getRemedies(pkg);
+  return Object.hasOwn(remedies, reason) ? remedies[reason] : undefined;
+}
+
+/** The words for continuing and for ending the run, such as `retry` or `press Retry step`. */
+interface Decisions {
+  readonly retry: string;
+  readonly abort: string;
+}
+
+/** Words a remedy as an instruction, as in `change the apt pin, then retry`. It has no final period. */
+export function formatRemedy({ fix, afterAbort, alternative }: StepRemedy, { retry, abort }: Decisions): string {
+  const steps = afterAbort === undefined ? [fix, retry] : [fix, abort, afterAbort];
+  const instruction = steps.filter((step) => step !== undefined).join(', then ');
+  return alternative === undefined ? instruction : `${instruction}. ${alternative.replace(/\.$/, '')}`;
+}
