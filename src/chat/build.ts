@@ -31,9 +31,9 @@ export function people(principals: readonly string[]): readonly Part[] {
   return all.flatMap((part, index) => (index === 0 ? [part] : [index === all.length - 1 ? ' or ' : ', ', part]));
 }
 
-/** Builds a timestamp from ms since the epoch. */
-export function time(at: number): Inline {
-  return { kind: 'time', at };
+/** Builds a timestamp from ms since the epoch. `now` decides whether it shows its date. */
+export function time(at: number, now: number): Inline {
+  return { kind: 'time', at, now };
 }
 
 export function heading(content: string): Block {

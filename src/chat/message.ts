@@ -11,7 +11,7 @@ export type Inline =
   | { readonly kind: 'strong'; readonly text: string }
   | { readonly kind: 'mono'; readonly text: string }
   /** A timestamp, in ms since the epoch. */
-  | { readonly kind: 'time'; readonly at: number }
+  | { readonly kind: 'time'; readonly at: number; readonly now: number }
   | { readonly kind: 'user'; readonly principal: string; readonly name: string }
   | { readonly kind: 'link'; readonly text: string; readonly url: string };
 

@@ -123,9 +123,9 @@ export function parseDiscordChannel(text: string): Result<string, Hint> {
   return err(CONFIG_VALUE_ERRORS.discordChannel(text));
 }
 
-/** Parses a time of day and normalizes it to `HH:MM`. */
+/** Parses a time of day and normalizes it to `HH:MM`. `24:00` is the end of the day. */
 export function parseTimeOfDay(text: string): Result<string, Hint> {
-  if (/^(?:[01]?\d|2[0-3]):[0-5]\d$/.test(text)) return ok(text.padStart(5, '0'));
+  if (/^(?:(?:[01]?\d|2[0-3]):[0-5]\d|24:00)$/.test(text)) return ok(text.padStart(5, '0'));
   return err(CONFIG_VALUE_ERRORS.timeOfDay(text));
 }
 

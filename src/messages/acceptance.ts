@@ -1,21 +1,21 @@
 /** Text about accepted warnings. */
 import { listTruncated, plural } from '../text/grammar.ts';
-import { formatScheduledTime } from '../text/time.ts';
+import { clockTime } from '../text/time.ts';
 import { toDisplayName } from '../domain/common/person.ts';
 import { quoteInput } from './answers/parse-errors.ts';
 import type { Severity } from '../domain/finding/finding.ts';
 import type { AcceptanceEnd, AcceptedWarning } from '../domain/problems/acceptance.ts';
 
-function formatEnd(until: number | null): string {
-  return until === null ? ' with no end time' : ` until ${formatScheduledTime(until)}`;
+function formatEnd({ at, until }: Pick<AcceptedWarning, 'at' | 'until'>): string {
+  return until === null ? ' with no end time' : ` until ${clockTime(until, at)}`;
 }
 
 export const ACCEPTANCE_TEXT = {
   prompt: () => ({ title: 'Accept warning', label: 'Why is this warning acceptable?' }),
-  describe: ({ name, by, until, reason }: Pick<AcceptedWarning, 'name' | 'by' | 'until' | 'reason'>) =>
-    `${toDisplayName(by)} accepted ${name}${formatEnd(until)} (“${reason}”)`,
-  entry: ({ name, until, reason }: Pick<AcceptedWarning, 'name' | 'until' | 'reason'>) =>
-    `Accepted ${name}${formatEnd(until)} (“${reason}”)`,
+  describe: ({ name, by, at, until, reason }: Pick<AcceptedWarning, 'name' | 'at' | 'by' | 'until' | 'reason'>) =>
+    `${toDisplayName(by)} accepted ${name}${formatEnd({ at, until })} (“${reason}”)`,
+  entry: ({ name, at, until, reason }: Pick<AcceptedWarning, 'name' | 'at' | 'until' | 'reason'>) =>
+    `Accepted ${name}${formatEnd({ at, until })} (“${reason}”)`,
   effect: () =>
     'It counts for neither health nor alerts unless it gets worse. Changes that it blocks are still refused.',
   covers: (names: readonly string[]) => `This also accepts ${listTruncated(names)}, which cannot be checked meanwhile.`,

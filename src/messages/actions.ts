@@ -2,7 +2,7 @@
 import { type RichText, lxdCommand, richText } from '../domain/common/rich-text.ts';
 import { isOperation } from '../domain/common/operation-names.ts';
 import type { ActiveRun } from '../domain/plan/actions.ts';
-import { formatScheduledTime } from '../text/time.ts';
+import { clockTime } from '../text/time.ts';
 
 export function formatRunName({ id, strategy, isDowngrade }: ActiveRun): string {
   if (isOperation(strategy)) return `Run ${id} (${strategy})`;
@@ -15,7 +15,7 @@ export function formatActiveRun(run: ActiveRun): RichText {
   const name = formatRunName(run);
   if (waitsFor?.kind === 'approval') return richText`${name} awaits approval: ${lxdCommand(`runs ${id}`)}`;
   if (waitsFor?.kind === 'start') {
-    return richText`${name} starts at ${formatScheduledTime(waitsFor.at)} if its plan still holds: ${lxdCommand(`runs ${id}`)}`;
+    return richText`${name} starts at ${clockTime(waitsFor.at)} if its plan still holds: ${lxdCommand(`runs ${id}`)}`;
   }
   if (needs === 'new-plan') return richText`${name} is paused and cannot continue: ${lxdCommand(`abort ${id}`)}`;
   if (needs === 'approval') return richText`${name} is paused and needs a new approval: ${lxdCommand(`runs ${id}`)}`;

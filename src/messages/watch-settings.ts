@@ -1,7 +1,7 @@
 /** Says who has muted a cluster or turned its monitoring off, and why. */
 import { toDisplayName } from '../domain/common/person.ts';
 import type { Mute } from '../domain/watch/mute.ts';
-import { formatScheduledTime } from '../text/time.ts';
+import { clockTime } from '../text/time.ts';
 
 function formatAuthor(by: string | null): string {
   return by === null ? 'An operator' : toDisplayName(by);
@@ -12,7 +12,7 @@ function formatReason(reason: string | null): string {
 }
 
 function formatPeriod({ from, until }: Mute): string {
-  return `${from === null ? '' : `from ${formatScheduledTime(from)} `}until ${formatScheduledTime(until)}`;
+  return `${from === null ? '' : `from ${clockTime(from)} `}until ${clockTime(until)}`;
 }
 
 export const WATCH_SETTING_TEXT = {

@@ -1,7 +1,7 @@
 /** Describes which installation holds the lock on a cluster's members, according to their lock files. */
 import type { LockFacts } from '../domain/observation/observation.ts';
 import { listTruncated } from './grammar.ts';
-import { shortTime } from './time.ts';
+import { clockTime } from './time.ts';
 
 type HeldLock = Extract<LockFacts, { readonly kind: 'held' }>;
 
@@ -15,5 +15,5 @@ export function formatLockHolders(locks: readonly HeldLock[]): string {
     ({ installation, run, by }) => `installation ${installation} for run ${run} (requested by ${by})`,
   );
   const until = Math.max(...locks.map((lock) => lock.until));
-  return `${listTruncated(labels)} until ${shortTime(until)}`;
+  return `${listTruncated(labels)} until ${clockTime(until)}`;
 }

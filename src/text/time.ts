@@ -1,6 +1,8 @@
-/** Formats durations and scheduled times, and the errors from parsing them. */
+/** Formats durations and times, and the errors from parsing them. */
 import { assertNever } from '../domain/common/assert-never.ts';
 import type { TimeError } from '../domain/time/duration.ts';
+import { toIsoDate } from '../domain/time/parse-time.ts';
+import { getUtcOffset } from '../domain/time/time-zone.ts';
 
 /** Formats a duration in at most two units: `850 ms`, `12 s`, `3 min 20 s`, `2 h 5 min`, `3 d 4 h`. */
 export function formatDuration(ms: number): string {
@@ -22,14 +24,38 @@ function joinUnits(large: number, unit: string, small: number, smallUnit: string
 }
 
 const WEEKDAYS = ['Sun', 'Mon', 'Tue', 'Wed', 'Thu', 'Fri', 'Sat'];
+const MONTHS = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec'];
 
 /**
- * Formats a scheduled time (ms since the epoch) as `Tue 2026-12-29 02:00Z`. The time parser must accept this format,
- * because it is used in suggested commands.
+ * Formats a time for a card: `04:22 UTC` on the same day as `now`, and otherwise `Thu 26 Nov 00:00 UTC`. Without `now`
+ * it always has the date, as a command or a stored text needs. The time parser must accept every form.
  */
-export function formatScheduledTime(at: number): string {
+export function clockTime(at: number, now: number | null = null): string {
+  const time = `${formatTimeOfDay(at)} UTC`;
+  return now !== null && toIsoDate(at) === toIsoDate(now) ? time : `${formatDay(at, now ?? at)} ${time}`;
+}
+
+/** Formats a day as `Thu 26 Nov`, with the year if it differs from that of `now`. */
+export function formatDay(at: number, now: number): string {
   const date = new Date(at);
-  return `${WEEKDAYS[date.getUTCDay()] ?? ''} ${date.toISOString().slice(0, 16).replace('T', ' ')}Z`;
+  const year = date.getUTCFullYear() === new Date(now).getUTCFullYear() ? '' : ` ${date.getUTCFullYear()}`;
+  return `${formatWeekday(at)} ${date.getUTCDate()} ${MONTHS[date.getUTCMonth()] ?? ''}${year}`;
+}
+
+/** Like `clockTime`, with the time in a maintenance window's own zone: `Thu 26 Nov 00:00 UTC (01:00 Europe/Berlin)`. */
+export function formatWindowTime(at: number, now: number, timezone: string): string {
+  const local = at + getUtcOffset({ name: timezone }, at);
+  if (local === at) return clockTime(at, now);
+  const day = toIsoDate(local) === toIsoDate(at) ? '' : `${formatWeekday(local)} `;
+  return `${clockTime(at, now)} (${day}${formatTimeOfDay(local)} ${timezone})`;
+}
+
+function formatWeekday(at: number): string {
+  return WEEKDAYS[new Date(at).getUTCDay()] ?? '';
+}
+
+function formatTimeOfDay(at: number): string {
+  return isoTime(at).slice(11, 16);
 }
 
 /** Explains why a duration or time is invalid. The result completes a sentence that starts with the user's input. */
@@ -80,7 +106,7 @@ export function formatTimeError(error: TimeError): string {
     case 'duration-or-time':
       return `could be a duration or a time of day: use ${error.hours}h${error.minutes}m or ${String(error.hours).padStart(2, '0')}:${error.minutes}`;
     case 'which-midnight':
-      return 'could be the start or the end of that day: use 00:00 or 23:59';
+      return 'could be the start or the end of that day: use 00:00 or 24:00';
     case 'minutes-or-months':
       return `could be minutes or months: use ${error.count}min or ${error.count * 30}d`;
     case 'two-days':
@@ -110,7 +136,7 @@ export function isoTime(at: number): string {
   return new Date(at).toISOString();
 }
 
-/** Formats a timestamp as `2026-03-02 01:15:09Z`. */
+/** Formats a timestamp for a report or a log as `2026-03-02 01:15:09Z`. Cards use `clockTime`. */
 export function shortTime(at: number): string {
   return `${isoTime(at).slice(0, 19).replace('T', ' ')}Z`;
 }

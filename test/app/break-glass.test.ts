@@ -84,7 +84,7 @@ describe('a plan that requires break-glass', () => {
       },
     );
     await world.type('alice', DEAD_MEMBER_RECOVERY);
-    expect(printed).toContain('prod: BREAK-GLASS: recovery needs approval');
+    expect(printed).toContain('prod: BREAK-GLASS: approval needed to recover the cluster');
     expect(printed).toContain('excludes m3 as dead');
     expect(printed).toContain('with a reason, from carol.');
     expect(printed).not.toContain('bob');

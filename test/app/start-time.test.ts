@@ -18,6 +18,9 @@ function setUp(cluster: ClusterOptions = {}): void {
 test.each([
   ['--at "tue 02:00"', '2026-11-24T02:00:00.000Z'],
   ['--at tue 02:00 --reason "after the refresh"', '2026-11-24T02:00:00.000Z'],
+  ['--at Tue 24 Nov 02:00 UTC', '2026-11-24T02:00:00.000Z'],
+  ['--at Tue 24 Nov 02:00 UTC (Mon 21:00 America/New_York)', '2026-11-24T02:00:00.000Z'],
+  ['--at 18\u223600+01:00', '2026-11-23T17:00:00.000Z'],
   ['--at 18:00', '2026-11-23T18:00:00.000Z'],
   ['--at 90 min', '2026-11-23T06:10:00.000Z'],
   ['--at "2026-11-24 03:00+01:00"', '2026-11-24T02:00:00.000Z'],
@@ -31,15 +34,21 @@ test('the card shows the start time before and after approval, and how to cancel
   const requested = await world.type('alice', 'recover prod --at window');
   const { run, startsAt } = only(requested, 'plan');
   expect(startsAt).toBe('2026-11-24T01:00:00.000Z');
-  expect(JSON.stringify(requested)).toContain('Tue 2026-11-24 01:00Z');
+  expect(JSON.stringify(requested)).toContain('Tue 24 Nov 01:00 UTC');
   const approved = (await world.type('bob', 'approve')).findLast(({ data }) => data?.kind === 'run');
-  expect(approved?.message.summary).toBe('prod: recovery approved, starts Tue 2026-11-24 01:00Z');
+  expect(approved?.message.summary).toBe('prod: approved, will recover the cluster at Tue 24 Nov 01:00 UTC');
   expect(approved?.message.actions.map(({ label }) => label)).toEqual(['Cancel run']);
   const refusal = only(await world.type('alice', 'recover prod --at window'), 'refusal');
-  expect(refusal.reasons[0]?.text).toContain('is scheduled for Tue 2026-11-24 01:00Z');
+  expect(refusal.reasons[0]?.text).toContain('is scheduled for Tue 24 Nov 01:00 UTC');
   expect(refusal.next).toContain(`/lxd abort ${run}`);
   await world.type('alice', 'abort');
   expect(await world.store.findRun(run as RunId)).toMatchObject({ state: 'aborted', startedAt: null });
+});
+
+test("the card shows the start in the window's own zone too", async () => {
+  setUp({ changeWindow: { ...NIGHT_WINDOW, timezone: 'Europe/Berlin' } });
+  const requested = await world.type('alice', 'recover prod --at window');
+  expect(JSON.stringify(requested)).toContain('Tue 24 Nov 00:00 UTC (01:00 Europe/Berlin)');
 });
 
 test('a scheduled run does not block immediate work, or the advice for it', async () => {
@@ -62,7 +71,7 @@ test('a start time outside the maintenance window is refused when the run is req
     {
       code: 'outside-change-window',
       text: expect.stringMatching(
-        /^Tue 2026-11-24 05:00Z is outside .* prod .*Tue from 01:00 to 04:00 \(UTC\)/,
+        /^Tue 24 Nov 05:00 UTC is outside .* prod .*Tue from 01:00 to 04:00 \(UTC\)/,
       ) as string,
     },
   ]);
@@ -72,7 +81,7 @@ test('a start time outside the maintenance window is refused when the run is req
 
 test.each([
   ['--at window', 'prod has no maintenance window'],
-  ['--at "2026-11-20 02:00"', 'Fri 2026-11-20 02:00Z is in the past'],
+  ['--at "2026-11-20 02:00"', 'Fri 20 Nov 02:00 UTC is in the past'],
   ['--at "40 days"', 'more than 30 days in the future'],
   ['--at soon', 'not a valid duration or time'],
 ])('%s is refused with an example of a valid start time', async (typed, expectedError) => {
@@ -91,7 +100,7 @@ test('the approval request expires no later than the start time', async () => {
 test('the command that a dry run suggests keeps the start time', async () => {
   setUp();
   const lines = await world.type('alice', 'recover prod --at "tue 02:00" --dry-run');
-  expect(JSON.stringify(lines)).toContain(String.raw`--at \"Tue 2026-11-24 02:00Z\"`);
+  expect(JSON.stringify(lines)).toContain(String.raw`--at \"Tue 24 Nov 02:00 UTC\"`);
   const again = only(await world.type('alice', 'recover prod --at "Tue 2026-11-24 02:00Z"'), 'plan');
   expect(again.startsAt).toBe('2026-11-24T02:00:00.000Z');
 });

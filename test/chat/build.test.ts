@@ -15,7 +15,7 @@ import {
   richTextToString,
   truncateRichText,
 } from '../../src/domain/common/rich-text.ts';
-import { formatRunEventsForCard } from '../../src/messages/runs/run.ts';
+import { formatRunFacts } from '../../src/messages/runs/run.ts';
 import { SNAP_LXD } from '../../src/domain/observation/packaging.ts';
 
 const commandsIn = (parts) => parts.filter(({ kind }) => kind === 'mono').map(({ text }) => text);
@@ -46,7 +46,7 @@ test('text from a member or a user is never formatted as a command', () => {
   const fragments = fc.constantFrom('/lxd ', 'approve r1', 'status prod', ': ', '“', '”', '. ', 'Next: ');
   fc.assert(
     fc.property(fc.string({ unit: fragments }), (text) => {
-      const message = formatRunEventsForCard(
+      const message = formatRunFacts(
         [
           { code: 'not-marked', member: 'm1', why: text },
           { code: 'draft-again', cluster: 'prod' },
@@ -79,10 +79,7 @@ test('a card reports identical step failures on several members once, using the 
     note: { code: 'text', text },
   });
   expect(
-    formatRunEventsForCard(
-      [failedStep('m1', 'no room'), failedStep('m2', 'no tar'), failedStep('m3', 'no room')],
-      SNAP_LXD,
-    ),
+    formatRunFacts([failedStep('m1', 'no room'), failedStep('m2', 'no tar'), failedStep('m3', 'no room')], SNAP_LXD),
   ).toBe('"Back up" failed on m1 and m3: no room. "Back up" failed on m2: no tar.');
 });
 

@@ -26,9 +26,21 @@ test.each<[string, ChangeWindow, string, boolean]>([
   ['excludes an end time that is not on the hour', halfHours, '2026-11-25T05:15:00Z', false],
   ['continues from Saturday night into Sunday', { ...night, days: ['sat'] }, '2026-11-29T01:00:00Z', true],
   ['covers the whole day if the start and end times are equal', allDay, '2026-11-28T23:59:59Z', true],
+  ['includes the last minute before 24:00', { ...night, to: '24:00' }, '2026-11-23T23:59:59Z', true],
+  ['ends at 24:00', { ...night, to: '24:00' }, '2026-11-24T00:00:00Z', false],
+  ['opens at the end of a listed day for 24:00', { ...night, from: '24:00' }, '2026-11-24T00:00:00Z', true],
+  ['does not open at the start of that day', { ...night, from: '24:00' }, '2026-11-23T00:00:00Z', false],
   ['ends a whole-day window at midnight', allDay, '2026-11-29T00:00:00Z', false],
 ])('%s', (_name, window, at, expected) => {
   expect(isWithinWindow(window, Date.parse(at))).toBe(expected);
+});
+
+test('a window from 24:00 next opens when its day ends', () => {
+  const opening = findNextOpening(
+    { ...night, days: ['mon', 'tue'], from: '24:00' },
+    Date.parse('2026-11-23T12:00:00Z'),
+  );
+  expect(opening).toBe(Date.parse('2026-11-24T00:00:00Z'));
 });
 
 test('throws for an unknown time zone instead of treating the window as open', () => {

@@ -246,6 +246,6 @@ describe('a manual resume', () => {
     const run = await fixture.runner.resume({ ...resumeRequest, verdict: 'done' });
     expect(run.state).toBe('accepted');
     expect(formatExplanation(run)).toContain('console:bob marked the run as complete');
-    expect(formatExplanation(run)).toMatch(/Current findings: .+ \((critical|warning)\)/);
+    expect(formatExplanation(run)).toMatch(/The latest probe found .+ \((critical|warning)\)/);
   });
 });

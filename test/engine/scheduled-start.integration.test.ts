@@ -99,7 +99,7 @@ describe('after a restart, a scheduled run', () => {
     const [run] = await fixture.restart().reconcile();
     expect([run?.state, formatExplanation(run)]).toEqual([
       'stale',
-      expect.stringMatching(/^Lockstep was not running .*Tue 2026-11-24 10:40Z.*will not start late/),
+      expect.stringMatching(/^Lockstep was not running .*Tue 24 Nov 10:40 UTC.*will not start late/),
     ]);
     expect(fixture.world.sent).toEqual([]);
   });

@@ -79,7 +79,7 @@ test('recommends a follow-up run if the nodes table is correct but the members r
   const outcomeText = (await fixture.store.listTimeline({ run: RUN })).findLast(
     ({ kind }) => kind === 'run-ended',
   )?.text;
-  expect(outcomeText).toContain('not healthy yet: Version skew');
+  expect(outcomeText).toContain('not healthy yet. Version skew');
   expect(outcomeText).toMatch(/\/lxd recover prod\.$/);
 });
 

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { requireRunId } from '../../src/domain/common/ids.ts';
 import type { RunEvent } from '../../src/domain/timeline/event-payloads.ts';
-import { formatRunEvents, formatRunEventsForCard } from '../../src/messages/runs/run.ts';
+import { formatRunEvents, formatRunFacts } from '../../src/messages/runs/run.ts';
 import { SNAP_LXD } from '../../src/domain/observation/packaging.ts';
 
 const run = requireRunId('r4k2x9a');
@@ -11,12 +11,12 @@ test('the next step ends the full message and is left out of the card text', () 
   const says: readonly RunEvent[] = [{ code: 'nothing-changed' }, { code: 'decide', run, canBeDone: null }];
   const next = `/lxd resume ${run} retry, or /lxd abort ${run}`;
   expect(formatRunEvents(says, SNAP_LXD)).toBe(`Nothing was changed. Next: ${next}`);
-  expect(formatRunEventsForCard(says, SNAP_LXD)).toBe('Nothing was changed.');
+  expect(formatRunFacts(says, SNAP_LXD)).toBe('Nothing was changed.');
 });
 
 test('a user\'s reason that starts with "Next:" is left unchanged', () => {
   const text = 'Next: the backup';
-  expect(formatRunEventsForCard([{ code: 'reason', text }], SNAP_LXD)).toBe(text);
+  expect(formatRunFacts([{ code: 'reason', text }], SNAP_LXD)).toBe(text);
 });
 
 test('missing fields of a lock file are shown as question marks', () => {

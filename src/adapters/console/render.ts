@@ -6,7 +6,7 @@ import { assertNever } from '../../domain/common/assert-never.ts';
 import type { Block, Inline, Message } from '../../chat/message.ts';
 import { toVisibleLine, toVisibleLines } from '../../chat/visible.ts';
 import { SEVERITY_SYMBOLS } from '../../messages/cards/values.ts';
-import { shortTime } from '../../text/time.ts';
+import { clockTime } from '../../text/time.ts';
 import { padTo, displayWidth } from '../../chat/columns.ts';
 import { keepTogether, wrap, wrapProse } from './word-wrap.ts';
 import { PLAIN, type Style } from './style.ts';
@@ -109,7 +109,7 @@ function toPlainText(part: Inline): string {
     case 'mono':
       return toVisibleLine(part.text);
     case 'time':
-      return shortTime(part.at);
+      return clockTime(part.at, part.now);
     case 'user':
       return toVisibleLine(part.name.replace(/^console:/, ''));
     case 'link':

@@ -3,7 +3,7 @@
  * code fences. Image blocks are handled by `render.ts`, which has access to the attached files.
  */
 import type { Block, Inline } from '../../chat/message.ts';
-import { shortTime } from '../../text/time.ts';
+import { clockTime } from '../../text/time.ts';
 import { toVisibleLine } from '../../chat/visible.ts';
 import { assertNever } from '../../domain/common/assert-never.ts';
 import { truncate } from '../../domain/common/truncate.ts';
@@ -152,7 +152,7 @@ function toAtom(part: Inline): Atom {
     case 'mono':
       return { text: formatInlineCode(truncate(part.text, MAX_INLINE_LENGTH)), plain: false };
     case 'time':
-      return { text: formatTimestamp(part.at), plain: false };
+      return { text: formatTimestamp(part.at, part.now), plain: false };
     case 'user':
       return toUserAtom(part.principal, truncate(part.name, MAX_INLINE_LENGTH));
     case 'link':
@@ -163,8 +163,8 @@ function toAtom(part: Inline): Atom {
 }
 
 /** Formats a timestamp in UTC, matching the logs, followed by Discord's relative time. */
-function formatTimestamp(at: number): string {
-  return `${shortTime(at)} (<t:${Math.floor(at / 1000)}:R>)`;
+function formatTimestamp(at: number, now: number): string {
+  return `${clockTime(at, now)} (<t:${Math.floor(at / 1000)}:R>)`;
 }
 
 /**

@@ -4,7 +4,7 @@
  */
 import type { Block, Inline } from '../../chat/message.ts';
 import { toVisibleLine } from '../../chat/visible.ts';
-import { shortTime } from '../../text/time.ts';
+import { clockTime } from '../../text/time.ts';
 import { assertNever } from '../../domain/common/assert-never.ts';
 import { truncate } from '../../domain/common/truncate.ts';
 import type { MessagePart } from './clamp.ts';
@@ -74,7 +74,7 @@ function formatInline(part: Inline): string {
       return formatInlineCode(part.text);
     case 'time':
       // Always show UTC, to match the logs. Slack's date formatting would use each reader's time zone.
-      return shortTime(part.at);
+      return clockTime(part.at, part.now);
     case 'user': {
       const id = USER_PRINCIPAL.exec(part.principal)?.[1];
       if (id !== undefined) return `<@${id}>`;

@@ -10,7 +10,7 @@ import { formatDowngradeRisk } from '../../procedures/shared/effect-messages.ts'
 import { runOn } from '../../procedures/shared/manual-commands.ts';
 import type { PlannerContext } from '../../procedures/shared/planner-context.ts';
 import { capitalize, formatBuild, inflect, joinSentences, listTruncated } from '../../text/grammar.ts';
-import { formatScheduledTime } from '../../text/time.ts';
+import { clockTime } from '../../text/time.ts';
 import type { AdviceTable, FindingText } from '../shared/advice-table.ts';
 
 type UpdateParams = FindingData<'newer-in-channel'>['says'];
@@ -110,7 +110,7 @@ export const SNAP_UPDATES_ADVICE: AdviceTable<keyof SnapUpdatesParams> = {
             ...draftManual('investigate', members, `Find out who blocked the snap store on ${names}`),
             choices: [unblock],
           }
-        : draftManual('investigate', members, `Finish or roll back the upgrade before ${formatScheduledTime(opensAt)}`);
+        : draftManual('investigate', members, `Finish or roll back the upgrade before ${clockTime(opensAt)}`);
     },
   },
   'newer-in-channel': {

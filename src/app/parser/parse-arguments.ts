@@ -176,8 +176,8 @@ function takeSentence(command: Command, tokens: readonly Token[]): readonly Toke
   return sentence[0]?.quoted === true || isQuestion ? [] : sentence;
 }
 
-/** Maximum number of tokens in a duration, as in `1 d 2 h 30 min`. */
-const MAX_VALUE_TOKENS = 6;
+/** Maximum number of tokens in a value, as in `Fri 1 Jan 2027 23:00 UTC (Sat 00:00 Europe/Berlin)`. */
+const MAX_VALUE_TOKENS = 9;
 
 /**
  * Parses a duration or time that may contain spaces, such as `2 h 30 min`. The longest sequence of tokens that parses is

@@ -63,6 +63,9 @@ export function buildVocabulary(
   };
 }
 
+/** Slack shows `18:00+01:00` with a look-alike for its first colon, because `:00+01:` could be an emoji. */
+const LOOKALIKE_COLON = /(?<=\d)\u2236(?=\d)/g;
+
 export function parseLine(
   line: string,
   commands: readonly Command[],
@@ -70,7 +73,7 @@ export function parseLine(
   hints: ParserHints = {},
 ): ParseResult {
   if (line.trim() === '') return err({ code: 'empty', text: formatEmptyCommand(), next: unprefixedCommand('help') });
-  const text = completeThreadAction(extractCommandText(line), commands, hints);
+  const text = completeThreadAction(extractCommandText(line).replace(LOOKALIKE_COLON, ':'), commands, hints);
   const tokens = tokenize(text);
   if (!tokens.ok) return tokens;
   const vocabulary = buildVocabulary(commands, clusters, hints);

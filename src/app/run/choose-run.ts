@@ -134,7 +134,7 @@ export async function chooseRunWithText(
   const ids = runs.map(({ id }) => id);
   const other = findIdsInText('run', freeText, ids).find((id) => id !== chosen.value.id);
   return other === undefined
-    ? ok({ run: chosen.value, freeText })
+    ? ok({ run: chosen.value, freeText: isOnlyScope(ctx, freeText) ? null : freeText })
     : err(mentionedRunError(selector, chosen.value, other, ids));
 }
 
@@ -187,6 +187,12 @@ function parseScope(ctx: CommandContext, freeText: string): RunScope | null {
   const incident = matchId('incident', first)?.name;
   if (incident === undefined || !isCompleteId('incident', incident)) return null;
   return { name: incident, includes: (run) => run.incident === incident };
+}
+
+/** Whether the text only says which run is meant, as in `reject prod`. */
+function isOnlyScope(ctx: CommandContext, freeText: string): boolean {
+  const [word = '', ...others] = stripFillerWords(freeText).text.trim().split(/\s+/);
+  return others.length === 0 && parseScope(ctx, word)?.name.toLowerCase() === trimPunctuation(word).toLowerCase();
 }
 
 /** Selects the active run or, if all runs have ended, the newest one. */

@@ -62,7 +62,7 @@ export async function submitForApproval(
   if (run.plan.startsAt !== undefined && run.plan.startsAt <= run.createdAt) {
     await replyWithProblem(ctx, {
       code: 'bad-argument',
-      text: formatStartTimeError({ of: 'passed', at: run.plan.startsAt }),
+      text: formatStartTimeError({ of: 'passed', at: run.plan.startsAt }, run.createdAt),
       next: formatLaterStartHint(),
     });
     return false;

@@ -237,6 +237,7 @@ export async function loadPlanView(deps: RenderDeps, run: Run, platform: Platfor
     ...getApprovalTerms(cluster, run.plan, circumstances),
     approvers,
     ...(windowOpensAt !== null && { windowOpensAt }),
+    windowZone: cluster?.changeWindow?.timezone,
     now,
     // The button gives an ordinary approval.
     actions:

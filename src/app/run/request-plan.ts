@@ -152,6 +152,7 @@ async function showDryRun(
     reason,
     approvals: [],
     ...getApprovalTerms(cluster, planned.plan),
+    windowZone: cluster.changeWindow?.timezone,
     now: ctx.deps.clock.nowMs(),
     actions: [],
   };

@@ -22,7 +22,7 @@ export async function showRuns(ctx: CommandContext, id: string | null): Promise<
   const recent = await listRecentRuns(ctx);
   const place = ctx.place.clusters.length === 0 ? UNBOUND : ctx.place;
   const runs = recent.filter(({ cluster }) => includesCluster(place, cluster)).slice(0, MAX_RECENT_RUNS);
-  const root = await ctx.post({ message: runsMessage(runs), data: runsData(runs) });
+  const root = await ctx.post({ message: runsMessage(runs, ctx.deps.clock.nowMs()), data: runsData(runs) });
   const only = runs[0];
   if (only !== undefined && runs.length === 1)
     await ctx.post(await renderRunDetail(ctx, only), ctx.address.thread ?? root);

@@ -9,7 +9,7 @@ import { DAY_MS } from '../../domain/time/units.ts';
 import type { RenderedMessage } from '../../ports/chat.ts';
 import { formatRefusedActionTitle } from '../../messages/answers/refusal-titles.ts';
 import { formatStartTimeHint, type StartTimeError, formatStartTimeError } from '../../messages/answers/start-time.ts';
-import { formatScheduledTime } from '../../text/time.ts';
+import { clockTime } from '../../text/time.ts';
 import { renderProblem, renderRefusal } from '../context/error-replies.ts';
 import { buildClusterRefusal } from '../context/role-checks.ts';
 
@@ -37,31 +37,31 @@ export function resolveStartTime({ cluster, at, now }: StartTimeRequest): Result
   if (at === null) return ok(null);
   if (at === WINDOW_KEYWORD) return resolveWindowStart(cluster, now);
   const timestamp = parseTimeOrDuration(at, now, 'next');
-  if (!timestamp.ok) return inputError({ of: 'unread', typed: at, error: timestamp.error });
-  if (timestamp.value <= now) return inputError({ of: 'over', at: timestamp.value });
-  if (timestamp.value - now > MAX_SCHEDULE_AHEAD_MS) return inputError({ of: 'too-far', at: timestamp.value });
+  if (!timestamp.ok) return inputError({ of: 'unread', typed: at, error: timestamp.error }, now);
+  if (timestamp.value <= now) return inputError({ of: 'over', at: timestamp.value }, now);
+  if (timestamp.value - now > MAX_SCHEDULE_AHEAD_MS) return inputError({ of: 'too-far', at: timestamp.value }, now);
   const violation = checkChangeWindow(cluster, timestamp.value);
   if (violation === null) return ok(timestamp.value);
-  const text = formatStartTimeError({ of: 'outside', at: timestamp.value, window: violation.says });
+  const text = formatStartTimeError({ of: 'outside', at: timestamp.value, window: violation.says }, now);
   const refusal = buildClusterRefusal(cluster, [{ code: violation.code, text }], formatStartTimeHint(true));
   return err(renderRefusal(formatRefusedActionTitle('plan', cluster.name), refusal));
 }
 
 /** Returns the `--at` value with which a plan keeps its start time when it is made again. */
 export function repeatStartTime({ startsAt }: Pick<Plan, 'startsAt'>): string | null {
-  return startsAt === undefined ? null : formatScheduledTime(startsAt);
+  return startsAt === undefined ? null : clockTime(startsAt);
 }
 
 function resolveWindowStart(
   { name, changeWindow }: ClusterConfig,
   now: number,
 ): Result<number | null, RenderedMessage> {
-  if (changeWindow === null) return inputError({ of: 'no-window', cluster: name });
+  if (changeWindow === null) return inputError({ of: 'no-window', cluster: name }, now);
   return ok(findNextOpening(changeWindow, now));
 }
 
-function inputError(error: StartTimeError): Result<never, RenderedMessage> {
+function inputError(error: StartTimeError, now: number): Result<never, RenderedMessage> {
   return err(
-    renderProblem({ code: 'bad-argument', text: formatStartTimeError(error), next: formatStartTimeHint(false) }),
+    renderProblem({ code: 'bad-argument', text: formatStartTimeError(error, now), next: formatStartTimeHint(false) }),
   );
 }

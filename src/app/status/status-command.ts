@@ -105,6 +105,7 @@ export async function buildHistoryMessage(
   return historyMessage({
     cluster: cluster.name,
     ms,
+    now: to,
     incidents: incidents.filter(({ resolved }) => resolved === null || resolved.at >= to - ms).toReversed(),
     history: computeHistory(all, { from: to - ms, to, record, members }),
   });

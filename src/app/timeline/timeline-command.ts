@@ -206,6 +206,7 @@ async function postCard(ctx: CommandContext, target: TimelineTarget): Promise<vo
   const chart = await renderChart(ctx, shown);
   const message = timelineMessage({
     about: formatSubject(target),
+    now: ctx.deps.clock.nowMs(),
     entries: shown.entries,
     isPartial: shown.all > shown.entries.length,
     runs: await loadRuns(ctx.deps.store, shown.entries),
@@ -246,6 +247,7 @@ async function postFile(ctx: CommandContext, target: TimelineTarget, format: Rep
   const { name, bytes } = file.value;
   const message = fileMessage({
     about: formatSubject(target),
+    now: ctx.deps.clock.nowMs(),
     format: REPORT_FORMAT_INFO[format].name,
     file: name,
     bytes: bytes.byteLength,

@@ -30,7 +30,7 @@ import {
 } from '../../messages/answers/upgrade.ts';
 import { STAGING_CARD } from '../../messages/cards/staging.ts';
 import { formatPlannerResult } from '../../messages/planner-result.ts';
-import { formatScheduledTime } from '../../text/time.ts';
+import { clockTime } from '../../text/time.ts';
 import { raceWithAbort } from '../../ports/abortable.ts';
 import type { RenderedMessage } from '../../ports/chat.ts';
 import { requireCluster } from '../context/cluster-lookup.ts';
@@ -145,7 +145,7 @@ export async function previewUpgrade(
   const line = [
     `upgrade ${cluster.name}`,
     ...(to === null ? [] : [`--to ${target.requestedChannel ?? target.to}`]),
-    ...(startsAt.value === null ? [] : [`--at "${formatScheduledTime(startsAt.value)}"`]),
+    ...(startsAt.value === null ? [] : [`--at "${clockTime(startsAt.value)}"`]),
     ...(reason === null ? [] : [`--reason ${quoteIfNeeded(reason)}`]),
   ].join(' ');
   await inspection.answer({

@@ -13,7 +13,7 @@ import { splitSentences, listAll } from '../../text/grammar.ts';
 import { verbatim, code, divider, heading, message, note, text, richTextParts } from '../build.ts';
 import type { Action, Block, Message } from '../message.ts';
 import { SEVERITY_SYMBOLS } from '../../messages/cards/values.ts';
-import { isoTime, shortTime } from '../../text/time.ts';
+import { isoTime, clockTime } from '../../text/time.ts';
 import { checkMatrixBlocks, checksData } from './checks.ts';
 import { linkTableBlocks } from './links.ts';
 import { formatInstructions, remediationData, stepBlocks } from './remediation.ts';
@@ -157,7 +157,7 @@ function findingBlocks(
 
 function evidenceLine(evidence: Evidence, pkg: Packaging): string {
   // A log line has its own timestamp.
-  const at = evidence.at === null || evidence.source === 'log' ? '' : ` as of ${shortTime(evidence.at)}`;
+  const at = evidence.at === null || evidence.source === 'log' ? '' : ` as of ${clockTime(evidence.at)}`;
   return `${evidence.member} [${formatEvidenceSource(evidence, pkg)}${at}] ${formatEvidence(evidence, pkg)}`;
 }
 

@@ -40,7 +40,10 @@ export function homeMessage(view: HomeView): Message {
     heading('Lockstep'),
     note(title),
     ...section(HOME_PAGE.awaitingApproval(), waiting.map(runBlock)),
-    ...section(HOME_PAGE.openIncidents(), view.incidents.map(incidentBlock)),
+    ...section(
+      HOME_PAGE.openIncidents(),
+      view.incidents.map((incident) => incidentBlock(incident, view.now)),
+    ),
     ...section(HOME_PAGE.inProgress(), inProgress.map(runBlock)),
     ...section(
       HOME_PAGE.clusters(),
@@ -70,7 +73,7 @@ function buildRunBlock(run: Run, now: number): Block {
   );
 }
 
-function incidentBlock(incident: Incident): Block {
+function incidentBlock(incident: Incident, now: number): Block {
   const { id, cluster, title, state, lead, opened } = incident;
   return text(
     HOME_PAGE.incidentLabel(),
@@ -78,7 +81,7 @@ function incidentBlock(incident: Incident): Block {
     ` on ${cluster}: `,
     strong(title),
     HOME_PAGE.incident(state, lead === null ? null : toDisplayName(lead)),
-    time(opened.at),
+    time(opened.at, now),
   );
 }
 
@@ -113,6 +116,6 @@ function clusterBlocks(cluster: ClusterView, now: number): readonly Block[] {
   return [
     text(strong(name), `${HOME_PAGE.someOnline(online, states.length)}${others.join('')}`),
     ...titles.map((title) => note(title)),
-    note(HOME_PAGE.checked(age), time(memory.at), '.'),
+    note(HOME_PAGE.checked(age), time(memory.at, now), '.'),
   ];
 }

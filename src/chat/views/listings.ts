@@ -25,8 +25,8 @@ import {
   WARNINGS_CARD,
   type ListingSubject,
 } from '../../messages/cards/listings.ts';
-import { clockTime, DAEMON_LABELS, orUnknown } from '../../messages/cards/values.ts';
-import { isoTime } from '../../text/time.ts';
+import { DAEMON_LABELS, orUnknown } from '../../messages/cards/values.ts';
+import { clockTime, isoTime } from '../../text/time.ts';
 import { MEMBER_TABLE } from '../../messages/cards/status.ts';
 import { listTruncated, shortVersion } from '../../text/grammar.ts';
 import { heading, message, nextStepBlock, note, table, text } from '../build.ts';

@@ -12,7 +12,6 @@ import {
 import { getPackaging } from '../../domain/observation/packaging.ts';
 import { isOutOfService, isReady } from '../../domain/cluster/liveness.ts';
 import { parseReleaseVersion } from '../../domain/observation/release.ts';
-import { clockTime } from '../../messages/cards/values.ts';
 import { listAccepted, listUnaccepted } from '../../domain/problems/acceptance.ts';
 import { formatPlainFindingTitle } from '../../advice/finding-advice.ts';
 import { getUrgency } from '../../domain/finding/checks.ts';
@@ -22,6 +21,7 @@ import type { Finding } from '../../domain/finding/finding.ts';
 import type { Triage } from '../../domain/remediation/triage.ts';
 import type { ActiveRun } from '../../domain/plan/actions.ts';
 import type { InstanceImpact } from '../../domain/cluster/impact.ts';
+import { clockTime } from '../../text/time.ts';
 
 export interface ClusterSummary {
   readonly diagnosis: Triage;

@@ -28,8 +28,8 @@ import {
   listStopConfirmations,
   PLAN_CARD,
 } from '../../messages/cards/plan.ts';
-import { clockTime, formatStrategySummary } from '../../messages/cards/values.ts';
-import { isoTime, formatMinutes, formatScheduledTime } from '../../text/time.ts';
+import { formatStrategySummary } from '../../messages/cards/values.ts';
+import { isoTime, formatMinutes, formatWindowTime, clockTime } from '../../text/time.ts';
 import { listAll, truncateTitle } from '../../text/grammar.ts';
 import { formatPlan } from '../../messages/plans/index.ts';
 import { formatCommandNote, formatStageTitle } from '../../messages/plans/stages.ts';
@@ -77,6 +77,8 @@ export interface PlanView {
   readonly allowRequester: boolean;
   /** Set if the maintenance window stays closed until the request expires. */
   readonly windowOpensAt?: number;
+  /** The time zone of the cluster's maintenance window, if it has one. */
+  readonly windowZone?: string | undefined;
   /** The title of the worst alert, if the run is part of an incident. */
   readonly outage?: string | undefined;
   /** The time of rendering, in ms since the epoch. */
@@ -197,10 +199,15 @@ function formatTitle({ run, plan, approvals }: PlanView): string {
   return `${plan.cluster}: ${run === null ? PLAN_CARD.dryRun() : formatApprovalHeadline(plan, approvals.length > 0)}`;
 }
 
-function startFields({ plan: { startsAt, follows }, upgrade }: PlanView): readonly (readonly [string, string])[] {
+function startFields(view: PlanView): readonly (readonly [string, string])[] {
+  const { startsAt, follows } = view.plan;
   return startsAt === undefined
     ? []
-    : [[PLAN_CARD.starts(), PLAN_CARD.startTime(formatScheduledTime(startsAt), follows, upgrade?.after)]];
+    : [[PLAN_CARD.starts(), PLAN_CARD.startTime(formatInWindowZone(view, startsAt), follows, view.upgrade?.after)]];
+}
+
+function formatInWindowZone({ now, windowZone = 'UTC' }: PlanView, at: number): string {
+  return formatWindowTime(at, now, windowZone);
 }
 
 /** Builds the warnings about a takeover and about what is lost or given up, which go at the top of the card. */
@@ -344,7 +351,7 @@ function isRepairLockedOut({ plan, windowOpensAt, approvers }: PlanView): boolea
 }
 
 function closedWindowParts(view: PlanView, opensAt: number): readonly Part[] {
-  const time = formatScheduledTime(opensAt);
+  const time = formatInWindowZone(view, opensAt);
   if (isRepairLockedOut(view)) return [PLAN_CARD.repairWindowClosed(time)];
   return [PLAN_CARD.windowClosed(time, view.approvers.length > 0), ...people(view.approvers)];
 }
@@ -389,7 +396,7 @@ function buildRequestCommand(plan: Plan): string {
     ...(to === undefined ? [] : [`--to ${to}`]),
     ...(undoes === undefined ? [] : [`--of ${undoes.run}`]),
     ...(instancesPolicy === 'keep' ? [] : [`--instances ${instancesPolicy}`]),
-    ...(startsAt === undefined ? [] : [`--at "${formatScheduledTime(startsAt)}"`]),
+    ...(startsAt === undefined ? [] : [`--at "${clockTime(startsAt)}"`]),
     ...(takesOver === undefined ? [] : ['--take-over']),
   ].join(' ');
 }

@@ -29,7 +29,7 @@ import {
   RUN_CARD,
 } from '../../messages/cards/run.ts';
 import { buildReplanCommand, formatRunState, STEP_LABELS, formatStrategySummary } from '../../messages/cards/values.ts';
-import { isoTime, shortTime, formatScheduledTime, formatDuration, formatElapsed } from '../../text/time.ts';
+import { isoTime, clockTime, formatDuration, formatElapsed } from '../../text/time.ts';
 import { listTruncated, quoteOutput } from '../../text/grammar.ts';
 import { formatHostProgress, HOST_PROGRESS_COLUMNS } from '../../procedures/reboot/messages.ts';
 import { formatStageTitle } from '../../messages/plans/stages.ts';
@@ -260,7 +260,7 @@ export function runTextMessage(run: Run, listSql: ListStepSql): Message {
   ]);
 }
 
-export function runsMessage(runs: readonly Run[]): Message {
+export function runsMessage(runs: readonly Run[], now: number): Message {
   if (runs.length === 0)
     return message(RUN_CARD.noneTitle(), 'neutral', [text(RUN_CARD.none()), nextCommand('status')]);
   const title = formatRunsTitle(runs.length);
@@ -272,8 +272,8 @@ export function runsMessage(runs: readonly Run[]): Message {
         run.id,
         run.cluster,
         run.strategy,
-        isScheduled(run) ? RUN_CARD.scheduledFor(formatScheduledTime(run.plan.startsAt ?? 0)) : run.state,
-        shortTime(run.createdAt),
+        isScheduled(run) ? RUN_CARD.scheduledFor(clockTime(run.plan.startsAt ?? 0, now)) : run.state,
+        clockTime(run.createdAt, now),
         toDisplayName(run.requesterDescribedAs),
       ]),
       [0, 1, 2, 3],

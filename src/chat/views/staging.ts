@@ -9,7 +9,7 @@ import { fields, heading, message, nextCommand, note, text } from '../build.ts';
 import type { Action, Message } from '../message.ts';
 import { listAll, plural } from '../../text/grammar.ts';
 import { PLAN_CARD } from '../../messages/cards/plan.ts';
-import { formatScheduledTime } from '../../text/time.ts';
+import { clockTime } from '../../text/time.ts';
 import { PREVIEW_CARD, STAGING_CARD } from '../../messages/cards/staging.ts';
 import type { UpgradePreviewData } from '../../json/data.ts';
 
@@ -74,7 +74,7 @@ export function previewMessage(
   { hasSnapd }: Packaging,
 ): Message {
   const title = PREVIEW_CARD.title(cluster, direction, what);
-  const start = startsAt === null ? [] : [[PLAN_CARD.starts(), formatScheduledTime(startsAt)] as const];
+  const start = startsAt === null ? [] : [[PLAN_CARD.starts(), clockTime(startsAt)] as const];
   if (!hasSnapd)
     return message(title, 'neutral', [
       heading(title),

@@ -1,7 +1,7 @@
 /** The history that `status --since` adds: availability, unhealthy periods, revision changes and incidents. */
 import type { AvailabilityHistory } from '../../domain/watch/availability.ts';
 import { HISTORY_CARD, formatAvailability } from '../../messages/cards/status.ts';
-import { shortTime, formatDuration } from '../../text/time.ts';
+import { clockTime, formatDuration } from '../../text/time.ts';
 import { heading, message, note, table, text } from '../build.ts';
 import type { Block, Message } from '../message.ts';
 import type { Incident } from '../../domain/incident/incident.ts';
@@ -17,18 +17,23 @@ export interface HistoryView {
   /** The incidents that were open during the period, oldest first. */
   readonly incidents: readonly Incident[];
   readonly history: AvailabilityHistory;
+  readonly now: number;
 }
 
 /** Builds the history message that is posted in the thread of the status card. */
-export function historyMessage({ cluster, ms, incidents, history }: HistoryView): Message {
+export function historyMessage({ cluster, ms, incidents, history, now }: HistoryView): Message {
   const title = HISTORY_CARD.title(cluster, formatDuration(ms));
-  return message(title, 'neutral', [heading(title), ...historyBlocks(history), ...incidentBlocks(cluster, incidents)]);
+  return message(title, 'neutral', [
+    heading(title),
+    ...historyBlocks(history, now),
+    ...incidentBlocks(cluster, incidents, now),
+  ]);
 }
 
-function incidentBlocks(cluster: string, incidents: readonly Incident[]): readonly Block[] {
+function incidentBlocks(cluster: string, incidents: readonly Incident[], now: number): readonly Block[] {
   if (incidents.length === 0) return [note(HISTORY_CARD.noIncidents())];
   const rows = incidents.map(({ id, opened, state, title }) => [
-    shortTime(opened.at),
+    clockTime(opened.at, now),
     id,
     state,
     truncateTitle(title, MAX_TITLE_LENGTH),
@@ -41,9 +46,13 @@ function incidentBlocks(cluster: string, incidents: readonly Incident[]): readon
 const MAX_OUTAGES = 10;
 const MAX_REVISIONS = 20;
 
-function historyBlocks(history: AvailabilityHistory): readonly Block[] {
-  const outages = history.outages.map(({ from, to }) => [shortTime(from), shortTime(to), formatDuration(to - from)]);
-  const revisions = history.revisions.map((entry) => [shortTime(entry.happenedAt), entry.text]);
+function historyBlocks(history: AvailabilityHistory, now: number): readonly Block[] {
+  const outages = history.outages.map(({ from, to }) => [
+    clockTime(from, now),
+    clockTime(to, now),
+    formatDuration(to - from),
+  ]);
+  const revisions = history.revisions.map((entry) => [clockTime(entry.happenedAt, now), entry.text]);
   return [
     text(formatAvailability(history)),
     ...lastRowsBlocks(HISTORY_CARD.outageColumns(), outages, MAX_OUTAGES, HISTORY_CARD.moreOutages),

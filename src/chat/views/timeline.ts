@@ -9,7 +9,7 @@ import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
 import { plural } from '../../text/grammar.ts';
 import { compactFields, heading, message, mono, nextCommand, note, strong, text, time } from '../build.ts';
 import type { Block, Message } from '../message.ts';
-import { isoTime } from '../../text/time.ts';
+import { formatDay, isoTime } from '../../text/time.ts';
 import { TIMELINE_CARD } from '../../messages/cards/timeline.ts';
 
 export function timelineData(entries: readonly TimelineEntry[]): TimelineData {
@@ -50,6 +50,7 @@ export interface TimelineView {
   /** The runs that the entries refer to. */
   readonly runs: readonly Run[];
   readonly next: string;
+  readonly now: number;
   /** File name of the timeline chart, or null if there is no chart. */
   readonly chartFile?: string | null;
 }
@@ -68,7 +69,7 @@ export function timelineMessage(view: TimelineView): Message {
     heading(title),
     ...chartBlocks(view),
     ...days.flatMap((day) => [
-      text(strong(TIMELINE_CARD.day(day))),
+      text(strong(TIMELINE_CARD.day(formatDay(Date.parse(day), view.now)))),
       compactFields(
         shown.filter(({ at }) => toIsoDate(at) === day).map(({ at, line }) => [isoTime(at).slice(11, 16), line]),
       ),
@@ -98,6 +99,7 @@ export interface FileView {
   /** The file is the report of one incident, which is for readers and not for an audit. */
   readonly isReport?: boolean;
   readonly next: string;
+  readonly now: number;
 }
 
 export function fileMessage(view: FileView): Message {
@@ -109,7 +111,7 @@ export function fileMessage(view: FileView): Message {
   const period =
     range === null || isReport
       ? []
-      : [text(TIMELINE_CARD.from(), time(range.from), TIMELINE_CARD.to(), time(range.to), '.')];
+      : [text(TIMELINE_CARD.from(), time(range.from, view.now), TIMELINE_CARD.to(), time(range.to, view.now), '.')];
   const size = bytes < 10_240 ? `${bytes} bytes` : `${Math.round(bytes / 1024)} KiB`;
   const chain = head === null || isReport ? [] : [note(TIMELINE_CARD.head(head.sequence, head.hash))];
   return message(title, 'neutral', [

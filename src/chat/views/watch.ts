@@ -3,7 +3,7 @@ import { toDisplayName } from '../../domain/common/person.ts';
 import type { WatchData } from '../../json/data.ts';
 import { heading, message, nextCommand, note, table, text } from '../build.ts';
 import type { Message } from '../message.ts';
-import { formatDuration, isoTime, shortTime } from '../../text/time.ts';
+import { formatDuration, isoTime, clockTime } from '../../text/time.ts';
 import { WATCH_CARD } from '../../messages/cards/status.ts';
 import { ACCEPTANCE_TEXT } from '../../messages/acceptance.ts';
 import type { AcceptedWarning } from '../../domain/problems/acceptance.ts';
@@ -86,7 +86,7 @@ export function watchMessage(
         watched.cluster,
         formatSchedule(watched),
         toDisplayName(watched.by ?? WATCH_CARD.setByConfiguration()),
-        watched.lastProbeAt === null ? WATCH_CARD.neverChecked() : shortTime(watched.lastProbeAt),
+        watched.lastProbeAt === null ? WATCH_CARD.neverChecked() : clockTime(watched.lastProbeAt),
         WATCH_CARD.alert(watched.incident, watched.inTrouble),
         String(watched.flaps),
       ]),

@@ -32,7 +32,7 @@ export function isWithinWindow(window: ChangeWindow, atMs: number): boolean {
 /** Returns the next time the window opens (ms UTC), or null if it is open now. */
 export function findNextOpening(window: ChangeWindow, now: number): number | null {
   if (isWithinWindow(window, now)) return null;
-  const from = parseTimeOfDay(window.from);
+  const from = parseTimeOfDay(window.from) % MINUTES_PER_DAY;
   const sinceMidnight = toLocalTime(window.timezone, now).minute;
   const thisMinute = now - (now % MINUTE_MS);
   // Search two weeks, because a weekly window can fall entirely within the hour that daylight saving time skips.

@@ -23,9 +23,9 @@ const MONTHS = [
   'december',
 ];
 const WEEKDAYS = ['sunday', 'monday montag', 'tuesday', 'wednesday weds', 'thursday', 'friday', 'saturday'];
-/** Captures hours, minutes, seconds, and the sign, hours and minutes of the UTC offset. */
+/** Captures hours, minutes, seconds, and the sign, hours and minutes of the UTC offset. `24:00` ends its day. */
 const TIME = new RegExp(
-  String.raw`(?:^|[\s,]|(?<=\d)t)([01]?\d|2[0-3]):([0-5]\d)(?::([0-5]\d)(?:[.,]\d{1,9})?)?\s*` +
+  String.raw`(?:^|[\s,]|(?<=\d)t)([01]?\d|2[0-3]|24(?=:00(?!:(?!00)))):([0-5]\d)(?::([0-5]\d)(?:[.,]\d{1,9})?)?\s*` +
     String.raw`(?:(?:utc|gmt)?\s*([+-])(\d\d?)(?::?(\d\d))?(?:\s(?:utc|gmt))?|z|utc|gmt|h|uhr)?(?=$|[\s,])`,
 );
 
@@ -118,6 +118,8 @@ function findSecondReading(text: string): TimeError | null {
 /** Parses an absolute time into epoch ms. */
 function parseAbsoluteTime(text: string, now: number, direction: TimeDirection): Result<number, TimeError> {
   const lower = text.normalize('NFKC').toLowerCase();
+  const [, utc, local] = WITH_LOCAL_TIME.exec(lower) ?? [];
+  if (utc !== undefined && local !== undefined) return parseWithLocalTime(utc, local, { now, direction });
   const remark = /\(([^)]*)\)\s*$/.exec(lower)?.[1]?.trim();
   const cleaned = lower
     .replace(/\([^)]*\)\s*$|[\s,;!?]+$|(?<=:\d\d|[a-z])\.$/, '')
@@ -152,6 +154,24 @@ function parseAbsoluteTime(text: string, now: number, direction: TimeDirection):
   if (direction === 'next' && date !== '' && lower.includes('midnight')) return err({ of: 'which-midnight' });
   if (time === undefined && direction === 'next') return err({ of: 'no-time' });
   return zone === null ? ok(day.value + timeOfDayMs - offset) : toUtc(day.value + timeOfDayMs, zone);
+}
+
+/** How a card shows a maintenance window: `Thu 26 Nov 00:00 UTC (01:00 Europe/Berlin)`. */
+const WITH_LOCAL_TIME = /^([^()]*\sutc)\s*\(((?:[a-z]{3}\s)?\d\d:\d\d\s[^\s()]+)\)[\s.,]*$/;
+
+/** Both times must be the same moment, because a user may have edited only one of them. */
+function parseWithLocalTime(
+  utc: string,
+  local: string,
+  { now, direction }: Pick<DateContext, 'now' | 'direction'>,
+): Result<number, TimeError> {
+  const time = parseAbsoluteTime(utc, now, direction);
+  if (!time.ok) return time;
+  const zoned = splitTimeZone(local);
+  if (!zoned.ok || zoned.value.zone === null) return err({ of: 'zone-name' });
+  const expected = time.value + getUtcOffset(zoned.value.zone, time.value);
+  const typed = parseAbsoluteTime(zoned.value.rest, expected, 'last');
+  return typed.ok && typed.value === expected ? time : err({ of: 'remark' });
 }
 
 const TWELVE_HOUR_TIME = /(?<![\d:.])(1[0-2]|0?[1-9])(:[0-5]\d(?::[0-5]\d)?)?\s*([ap])\.?m\b\.?/i;
@@ -202,8 +222,19 @@ function parseDay(text: string, context: DateContext): Result<number, TimeError>
   }
   const named = indexOfName(WEEKDAYS, word);
   if (named === -1) return parseDate(text, context);
-  const date = parseDate(text.slice(prefix.length), context);
-  return date.ok && new Date(date.value).getUTCDay() !== named ? err({ of: 'other-weekday' }) : date;
+  return parseDateOnWeekday(text.slice(prefix.length), named, context);
+}
+
+const HALF_YEAR_MS = 183 * DAY_MS;
+
+/** The weekday can show that a date without a year lies in the other direction, such as a start that has just passed. */
+function parseDateOnWeekday(text: string, weekday: number, context: DateContext): Result<number, TimeError> {
+  const isOnWeekday = (day: number): boolean => new Date(day).getUTCDay() === weekday;
+  const date = parseDate(text, context);
+  if (!date.ok || isOnWeekday(date.value)) return date;
+  const other = parseDate(text, { ...context, direction: context.direction === 'next' ? 'last' : 'next' });
+  const fits = other.ok && isOnWeekday(other.value) && Math.abs(other.value - context.now) < HALF_YEAR_MS;
+  return fits ? other : err({ of: 'other-weekday' });
 }
 
 /**

@@ -1,7 +1,7 @@
 /** Labels of the buttons on a run card, and the text of their confirmation dialogs. */
 import { includesNewInstances, requiresBreakGlass, type Plan } from '../../domain/plan/plan.ts';
 import type { Run, StepRecord } from '../../domain/run/run.ts';
-import { formatScheduledTime } from '../../text/time.ts';
+import { clockTime } from '../../text/time.ts';
 import { formatRequestCommand } from '../../domain/plan/operations/requests.ts';
 import { richTextToString } from '../../domain/common/rich-text.ts';
 import { formatStoppedInstances, listStopConfirmations } from '../cards/plan.ts';
@@ -25,7 +25,7 @@ export function approveLabel(plan: Plan): string {
   return `${declaresDead(plan.strategy) ? 'Confirm dead members' : 'Approve'}${stops}`;
 }
 
-export function approveConfirm({ id, strategy, cluster, plan, state }: Run): ConfirmDialog {
+export function approveConfirm({ id, strategy, cluster, plan, state, createdAt }: Run): ConfirmDialog {
   // Unlike the command of an operation, the name of a strategy does not say what it does.
   const [what, where, action] =
     plan.operation === undefined
@@ -38,7 +38,7 @@ export function approveConfirm({ id, strategy, cluster, plan, state }: Run): Con
       text: `This allows the remaining steps of ${what} to run${where}.${stops}`,
     };
   }
-  const when = plan.startsAt === undefined ? 'immediately' : `at ${formatScheduledTime(plan.startsAt)}`;
+  const when = plan.startsAt === undefined ? 'immediately' : `at ${clockTime(plan.startsAt, createdAt)}`;
   return { title: `Approve run ${id}?`, text: `This runs ${what}${where} ${when}.${stops}${action}` };
 }
 

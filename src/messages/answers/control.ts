@@ -4,7 +4,7 @@ import { assertNever } from '../../domain/common/assert-never.ts';
 import type { ClusterName, RunId } from '../../domain/common/ids.ts';
 import { type RichText, lxdCommand, richText } from '../../domain/common/rich-text.ts';
 import type { Run, StepRecord } from '../../domain/run/run.ts';
-import { formatScheduledTime } from '../../text/time.ts';
+import { clockTime } from '../../text/time.ts';
 
 type RunIdAndState = Pick<Run, 'id' | 'state'>;
 
@@ -40,7 +40,7 @@ export function formatRunAlreadyActive(
     waits: 'is awaiting approval',
     works: 'is in progress',
     paused: 'is paused',
-    appointed: `is scheduled for ${formatScheduledTime(blockingRun.plan.startsAt ?? 0)}`,
+    appointed: `is scheduled for ${clockTime(blockingRun.plan.startsAt ?? 0, blockingRun.createdAt)}`,
   }[blockingState];
   const pair =
     blockingState === 'appointed' ? ' A reboot can be scheduled after an upgrade, for the same time or later.' : '';

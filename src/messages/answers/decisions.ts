@@ -2,7 +2,7 @@
 import type { RunId } from '../../domain/common/ids.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { inflect, listAll } from '../../text/grammar.ts';
-import { formatScheduledTime } from '../../text/time.ts';
+import { clockTime } from '../../text/time.ts';
 import { truncate } from '../../domain/common/truncate.ts';
 import { formatStoppedInstances, listStopConfirmations } from '../cards/plan.ts';
 import { formatRunAction, runNoun } from '../cards/values.ts';
@@ -18,7 +18,7 @@ export function formatNeedsAnotherApproval(run: Run): string {
 
 /** `at` is the scheduled start in epoch ms, or null if the run starts immediately. */
 export function formatApprovedAndStarting(run: Run, at: number | null): string {
-  return `Approved ${formatRunIdentity(run)}. It starts ${at === null ? 'now' : `at ${formatScheduledTime(at)}`}.`;
+  return `Approved ${formatRunIdentity(run)}. It starts ${at === null ? 'now' : `at ${clockTime(at, run.createdAt)}`}.`;
 }
 
 export function formatReapproved(run: Run, { resumes }: { readonly resumes: boolean }): string {

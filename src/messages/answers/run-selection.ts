@@ -9,7 +9,7 @@ import { getPackaging } from '../../domain/observation/packaging.ts';
 import { lxdCommand, richText, type RichText } from '../../domain/common/rich-text.ts';
 import { listAll } from '../../text/grammar.ts';
 import { formatRunIdentity } from './decisions.ts';
-import { formatScheduledTime } from '../../text/time.ts';
+import { clockTime } from '../../text/time.ts';
 
 type RunRef = Pick<Run, 'id' | 'cluster' | 'state'>;
 
@@ -111,7 +111,7 @@ function formatRunList(runs: readonly Run[]): string {
 
 function formatCandidate(run: Run): string {
   const { startsAt } = run.plan;
-  const schedule = startsAt === undefined ? '' : `, scheduled for ${formatScheduledTime(startsAt)}`;
+  const schedule = startsAt === undefined ? '' : `, scheduled for ${clockTime(startsAt, run.createdAt)}`;
   return `${run.id} on ${run.cluster} (${runNoun(run)}, ${formatState(run.state)}${schedule})`;
 }
 

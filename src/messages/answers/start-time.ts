@@ -4,7 +4,7 @@ import type { ClusterName } from '../../domain/common/ids.ts';
 import type { AccessDenialParams } from '../../domain/timeline/access-params.ts';
 import type { TimeError } from '../../domain/time/duration.ts';
 import { formatAccessDenied } from '../access.ts';
-import { formatScheduledTime, formatTimeError } from '../../text/time.ts';
+import { clockTime, formatTimeError } from '../../text/time.ts';
 import { quoteInput } from './parse-errors.ts';
 
 export type StartTimeError =
@@ -13,20 +13,20 @@ export type StartTimeError =
   | { readonly of: 'no-window'; readonly cluster: ClusterName }
   | { readonly of: 'outside'; readonly at: number; readonly window: AccessDenialParams };
 
-export function formatStartTimeError(error: StartTimeError): string {
+export function formatStartTimeError(error: StartTimeError, now: number): string {
   switch (error.of) {
     case 'unread':
       return `${quoteInput(error.typed)} ${formatTimeError(error.error)}.`;
     case 'over':
-      return `${formatScheduledTime(error.at)} is in the past.`;
+      return `${clockTime(error.at, now)} is in the past.`;
     case 'passed':
-      return `The start time, ${formatScheduledTime(error.at)}, passed while the plan was being prepared.`;
+      return `The start time, ${clockTime(error.at, now)}, passed while the plan was being prepared.`;
     case 'too-far':
-      return `${formatScheduledTime(error.at)} is more than 30 days in the future.`;
+      return `${clockTime(error.at, now)} is more than 30 days in the future.`;
     case 'no-window':
       return `Cluster ${error.cluster} has no maintenance window (changeWindow) configured.`;
     case 'outside':
-      return `${formatScheduledTime(error.at)} is outside the maintenance window. ${formatAccessDenied(error.window)}`;
+      return `${clockTime(error.at, now)} is outside the maintenance window. ${formatAccessDenied(error.window)}`;
     default:
       return assertNever(error);
   }

@@ -11,7 +11,7 @@ export function formatImageRenderError(error: string | null): string {
 export function buildNoteCommand(incident: IncidentId): string {
   return `incident note ${incident} <text>`;
 }
-import { shortTime } from '../../text/time.ts';
+import { clockTime } from '../../text/time.ts';
 
 export function formatMaybeArchivedHint(id: string): Hint {
   return {
@@ -20,12 +20,12 @@ export function formatMaybeArchivedHint(id: string): Hint {
   };
 }
 
-/** Names a part of a timeline, such as `m2 in prod since 2026-11-23 03:40Z`. A null subject stands for all clusters. */
+/** Names a part of a timeline, such as `m2 in prod since Mon 23 Nov 03:40 UTC`. A null subject stands for all clusters. */
 export function formatFilteredTimeline(
   subject: string | null,
   member: string | undefined,
   from: number | undefined,
 ): string {
-  const since = from === undefined ? '' : ` since ${shortTime(from)}`;
+  const since = from === undefined ? '' : ` since ${clockTime(from)}`;
   return `${member === undefined ? '' : `${member} in `}${subject ?? 'all clusters'}${since}`;
 }

@@ -3,7 +3,7 @@ import { assertNever } from '../../domain/common/assert-never.ts';
 import type { Problem } from '../../domain/common/problem.ts';
 import { richText, type RichText, unprefixedCommand } from '../../domain/common/rich-text.ts';
 import type { TimeError } from '../../domain/time/duration.ts';
-import { formatScheduledTime, formatTimeError } from '../../text/time.ts';
+import { clockTime, formatTimeError } from '../../text/time.ts';
 import { quoteInput } from './parse-errors.ts';
 
 export function formatWatchActionFirst(): string {
@@ -47,13 +47,13 @@ export function buildMuteEndProblem(cluster: string, error: MuteEndError): Pick<
 function formatMuteHint(cluster: string, error: MuteEndError): RichText {
   const mute = (period: string): RichText => unprefixedCommand(`watch mute ${cluster} ${period}`);
   if (error.of === 'under-way') {
-    const next = `from ${formatScheduledTime(error.from)} to ${formatScheduledTime(error.until)}`;
-    return richText`${mute(`until ${formatScheduledTime(error.currentEnd)}`)} or ${mute(next)}`;
+    const next = `from ${clockTime(error.from)} to ${clockTime(error.until)}`;
+    return richText`${mute(`until ${clockTime(error.currentEnd)}`)} or ${mute(next)}`;
   }
   const isUnreadPeriod = error.of === 'unread' && (error.error.of === 'range' || looksLikePeriod(error));
   return isUnreadPeriod || error.of === 'recurring' || error.of === 'backward'
     ? richText`For a period, ${mute('from sunday 02:00 to 04:00')}`
-    : richText`${mute('2h')}, or 18:00 (UTC), or 2026-11-23T18:00Z. A reason goes after --reason`;
+    : richText`${mute('2h')}, or 18:00 (UTC), or 23 Nov 18:00. A reason goes after --reason`;
 }
 
 function looksLikePeriod({ typed, error }: Extract<MuteEndError, { readonly of: 'unread' }>): boolean {

@@ -6,7 +6,7 @@ import type { ListedMember } from '../../domain/listings/members.ts';
 import type { ReadFailure } from '../../domain/listings/records.ts';
 import { inflect, listTruncated, plural } from '../../text/grammar.ts';
 import { formatSetupCommand } from '../member-access.ts';
-import { formatDuration, formatElapsed, shortTime } from '../../text/time.ts';
+import { formatDuration, formatElapsed, clockTime, shortTime } from '../../text/time.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
 
 export type ListingSubject = 'instances' | 'warnings' | 'operations' | 'log';
@@ -67,7 +67,7 @@ export const LISTING_CARD = {
   incomplete: (subject: ListingSubject) =>
     `This list is incomplete, because there are more ${subject} than Lockstep reads or some could not be parsed.`,
   fromDump: (subject: ListingSubject, member: string, at: number | null) =>
-    `The database does not answer. These are the ${subject} as last recorded on ${member}${at === null ? '' : `, at ${shortTime(at)}`}.`,
+    `The database does not answer. These are the ${subject} as last recorded on ${member}${at === null ? '' : `, at ${clockTime(at)}`}.`,
   checked: (time: string, member: string | null) => `Checked ${time}${member === null ? '' : ` · read from ${member}`}`,
   explain: () => 'Explain',
   status: () => 'Status',
@@ -151,7 +151,7 @@ export const LOG_CARD = {
   title: (scope: string, count: number, sinceMs: number | null) =>
     `${scope}: ${count === 0 ? 'no log lines' : plural(count, 'log line')}${sinceMs === null ? '' : ` in the last ${formatDuration(sinceMs)}`}`,
   failed: (scope: string) => `${scope}: the log is not available`,
-  range: (from: number, to: number) => `From ${shortTime(from)} to ${shortTime(to)}.`,
+  range: (from: number, to: number) => `From ${clockTime(from)} to ${clockTime(to, from)}.`,
   filtered: (pkg: Packaging) => `Journal of ${pkg.service}. Debug lines are omitted and secrets are redacted.`,
   truncated: {
     lines: 'Older lines are not shown. Use --lines to get more.',

@@ -1,6 +1,6 @@
 /** Text of the card that shows all clusters. */
 import { toDisplayName } from '../../domain/common/person.ts';
-import { formatScheduledTime } from '../../text/time.ts';
+import { clockTime } from '../../text/time.ts';
 import { listAll, plural, listTruncated, lowercaseFirst, inflect } from '../../text/grammar.ts';
 import { formatRunName } from '../actions.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
@@ -28,7 +28,7 @@ export const OVERVIEW_CARD = {
     `incident ${id} is ${state}${lead === null ? ' and unassigned' : `, led by ${toDisplayName(lead)}`}`,
   run: (run: ActiveRun) => {
     const name = lowercaseFirst(formatRunName(run));
-    if (run.waitsFor?.kind === 'start') return `${name} starts ${formatScheduledTime(run.waitsFor.at)}`;
+    if (run.waitsFor?.kind === 'start') return `${name} starts ${clockTime(run.waitsFor.at)}`;
     if (run.waitsFor !== undefined) return `${name} awaits approval`;
     return `${name} is ${run.isPaused ? 'paused' : 'running'}`;
   },

@@ -15,7 +15,7 @@ import {
 import { lowercaseFirst, listAll } from '../../text/grammar.ts';
 import { formatStageTitle } from '../plans/stages.ts';
 import { findPauseCause, formatPaused, formatStaleCause, listPauseEvents } from '../runs/stop-cause.ts';
-import { formatScheduledTime, formatDuration, formatDowntime } from '../../text/time.ts';
+import { clockTime, formatDuration, formatDowntime } from '../../text/time.ts';
 import { formatApprovalHeadline } from './plan.ts';
 import { formatPlanLabel, formatRunAction, runNoun } from './values.ts';
 import { isOperation } from '../../domain/common/operation-names.ts';
@@ -84,7 +84,7 @@ function formatApproved(run: Run): string {
   if (findStartBlock(run) !== undefined) return `plan to ${action} approved, but held back`;
   return startsAt === undefined
     ? `approved, about to ${action}`
-    : `approved, will ${action} at ${formatScheduledTime(startsAt)}`;
+    : `approved, will ${action} at ${clockTime(startsAt, run.createdAt)}`;
 }
 
 /**

@@ -1,4 +1,4 @@
-/** Formats the values that all cards share: times, durations, daemon phases, and run and step states. */
+/** Formats the values that all cards share: daemon phases, and run and step states. */
 import type { RunType } from '../../domain/common/operation-names.ts';
 import type { Severity } from '../../domain/finding/finding.ts';
 import { getPackaging } from '../../domain/observation/packaging.ts';
@@ -7,14 +7,10 @@ import { readProcedure } from '../../domain/plan/plan.ts';
 import { isScheduled, type Run, type RunState, type StepState } from '../../domain/run/run.ts';
 import type { DaemonStateData } from '../../json/data.ts';
 import { getMessages } from '../../procedures/index.ts';
-import { formatScheduledTime, isoTime } from '../../text/time.ts';
+import { clockTime } from '../../text/time.ts';
 import { type VerbForms, VERBS } from '../../text/verbs.ts';
 
-/** Formats a timestamp as `04:55 UTC`, or as `03-01 23:50 UTC` if it is not on the same day as `now`. */
-export function clockTime(at: number, now: number): string {
-  const [day, hour] = [isoTime(at).slice(0, 10), isoTime(at).slice(11, 16)];
-  return day === isoTime(now).slice(0, 10) ? `${hour} UTC` : `${day.slice(5)} ${hour} UTC`;
-}
+export { clockTime };
 
 /** Formats a value for a table cell. An unknown value is shown as `?`. */
 export function orUnknown(value: string | number | null): string {
@@ -94,12 +90,12 @@ export function buildReplanCommand({ cluster, plan }: Pick<Run, 'cluster' | 'pla
   const procedure = readProcedure(plan);
   const command = getMessages(procedure).replanCommand?.(cluster) ?? formatRequestCommand(cluster, procedure);
   if (at !== null) return `${command} --at ${at}`;
-  return plan.startsAt === undefined ? command : `${command} --at "${formatScheduledTime(plan.startsAt)}"`;
+  return plan.startsAt === undefined ? command : `${command} --at "${clockTime(plan.startsAt)}"`;
 }
 
 /** Formats the state of a run, including the start time if the run is scheduled. */
-export function formatRunState(run: Pick<Run, 'state' | 'plan'>): string {
+export function formatRunState(run: Pick<Run, 'state' | 'plan' | 'createdAt'>): string {
   return isScheduled(run)
-    ? `approved, starts ${formatScheduledTime(run.plan.startsAt ?? 0)}`
+    ? `approved, starts ${clockTime(run.plan.startsAt ?? 0, run.createdAt)}`
     : RUN_STATE_LABELS[run.state];
 }

@@ -1,7 +1,7 @@
 /** Messages from the console itself: startup, exit, input and attach errors, and the simulator that it can open. */
 import type { Hint } from '../hint.ts';
 import { didYouMean } from '../answers/parse-errors.ts';
-import { formatScheduledTime } from '../../text/time.ts';
+import { clockTime } from '../../text/time.ts';
 
 interface GreetingParams {
   readonly version: string;
@@ -41,7 +41,7 @@ export function formatConsoleStopping(mode: 'own' | 'service'): string {
 }
 
 export function formatUnattendedRun(run: string, cluster: string, startsAt: number): string {
-  return `Run ${run} on ${cluster} is scheduled for ${formatScheduledTime(startsAt)}, but nothing will be running to start it: this console has exited, and no service uses its data directory. A missed run does not start late.`;
+  return `Run ${run} on ${cluster} is scheduled for ${clockTime(startsAt)}, but nothing will be running to start it: this console has exited, and no service uses its data directory. A missed run does not start late.`;
 }
 
 export function formatStartServiceHint(command: string): string {

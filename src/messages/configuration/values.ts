@@ -85,7 +85,7 @@ export const CONFIG_VALUE_ERRORS = {
   }),
   timeOfDay: (text: string): Hint => ({
     text: `${quoteForError(text)} is not a valid time of day.`,
-    next: 'Use "HH:MM" in quotes, from "00:00" to "23:59".',
+    next: 'Use "HH:MM" in quotes, from "00:00" to "24:00".',
   }),
   timeZone: (text: string): Hint => ({
     text: `${quoteForError(text)} is not a valid time zone.`,

@@ -1,6 +1,6 @@
 /** Describes the run of another Lockstep installation whose locks a plan takes over. */
 import type { PreemptedRun, ArtifactCode } from '../../domain/plan/take-over.ts';
-import { shortTime } from '../../text/time.ts';
+import { clockTime } from '../../text/time.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
 
 function getLeftoverLabels(pkg: Packaging): Readonly<Record<ArtifactCode, string>> {
@@ -18,13 +18,13 @@ function getLeftoverLabels(pkg: Packaging): Readonly<Record<ArtifactCode, string
  */
 export function formatTakeover(holder: PreemptedRun, pkg: Packaging): string {
   const { installation, run, by, since, until, members, planned, healingS, traces } = holder;
-  const from = since === null ? '' : ` since ${shortTime(since)}`;
+  const from = since === null ? '' : ` since ${clockTime(since)}`;
   // Plans from older Lockstep versions store `traces` as finished text.
   const leftovers = traces.map((one) =>
     typeof one === 'string' ? one : `${getLeftoverLabels(pkg)[one.what]} on ${one.members.join(', ')}`,
   );
   return [
-    `${installation} has locked ${members.join(', ')}${from} for its run ${run} (requested by ${by}). The lock expires at ${shortTime(until)}.`,
+    `${installation} has locked ${members.join(', ')}${from} for its run ${run} (requested by ${by}). The lock expires at ${clockTime(until)}.`,
     planned === null ? 'The strategy of that run is unknown.' : `The strategy of that run is ${planned}.`,
     `It left behind: ${leftovers.length === 0 ? 'nothing' : leftovers.join('; ')}.`,
     ...(healingS === null

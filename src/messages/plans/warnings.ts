@@ -4,6 +4,7 @@ import type { MemberAutostart } from '../../domain/plan/effects.ts';
 import type { Plan } from '../../domain/plan/plan.ts';
 import type { PlanWarningParams } from '../../domain/plan/plan-params.ts';
 import { listAll } from '../../text/grammar.ts';
+import { clockTime } from '../../text/time.ts';
 import { formatHoldAdvice } from '../../procedures/shared/effect-messages.ts';
 import { formatUnknownCode } from '../../text/unknown-code.ts';
 import { formatShellCommand, formatSnapCommand } from '../../text/shell-commands.ts';
@@ -60,7 +61,7 @@ export function formatPlanWarning(plan: Plan, warning: PlanWarningParams): strin
     case 'hold-stays':
       return `The snap refresh hold on ${listAll(warning.members)} stays in place, because the next refresh would replace this LXD with the latest revision in the channel. To release it: ${formatSnapCommand({ of: 'release-hold' })}`;
     case 'hold-ends':
-      return `The snap refresh hold on ${listAll(warning.members)} expires at ${new Date(warning.until).toISOString().slice(0, 16).replace('T', ' ')} UTC. snapd then replaces this LXD with the latest revision in the channel, unless you run: ${formatSnapCommand({ of: 'hold-refreshes' })}`;
+      return `The snap refresh hold on ${listAll(warning.members)} expires at ${clockTime(warning.until)}. snapd then replaces this LXD with the latest revision in the channel, unless you run: ${formatSnapCommand({ of: 'hold-refreshes' })}`;
     case 'kernel-old':
       return `The new LXD supports kernel ${warning.wanted} and later. The kernel on ${listAll(warning.members)} is older.`;
     case 'microcloud':

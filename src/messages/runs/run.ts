@@ -21,8 +21,8 @@ import type { Run } from '../../domain/run/run.ts';
 import { getEntryPayloads } from '../../domain/run/legacy-timeline-text.ts';
 import { BREAK_GLASS_PREFIX, type TimelineEntry } from '../../domain/timeline/timeline.ts';
 import { formatAccessDenied, formatValidApprovalCount } from '../access.ts';
-import { clockTime, formatStrategyName } from '../cards/values.ts';
-import { shortTime, formatDuration, formatScheduledTime } from '../../text/time.ts';
+import { formatStrategyName } from '../cards/values.ts';
+import { clockTime, formatDuration } from '../../text/time.ts';
 import { formatUnfinishedRecovery } from '../../procedures/recover-quorum/messages.ts';
 import { formatPlanChange, formatPlanMismatch } from '../plan-changes.ts';
 import { capitalize, listTruncated, plural, quoteOutput, joinSentences } from '../../text/grammar.ts';
@@ -294,8 +294,8 @@ const EVENT_MESSAGES: EventFormatters<SentenceCode> = {
     return `Request to ${what} was refused: ${reasons.join(', ')}.`;
   },
   'starts-soon': ({ run, at }) => `Run ${run} starts within the hour, at ${clockTime(at, at)}.`,
-  'start-blocked': ({ at }) => `As things stand, the run will not start at ${formatScheduledTime(at)}.`,
-  'start-possible': ({ at }) => `The obstacle is gone, so the run can start at ${formatScheduledTime(at)} after all.`,
+  'start-blocked': ({ at }) => `As things stand, the run will not start at ${clockTime(at)}.`,
+  'start-possible': ({ at }) => `The obstacle is gone, so the run can start at ${clockTime(at)} after all.`,
   'abort-asked': ({ run }) => `Requested an abort of run ${run}.`,
   'ended-at-rest': ({ run, was }) => `Run ${run} was aborted (previous state: ${was}).`,
   rejected: ({ run, why }) => `Rejected run ${run}${formatReasonSuffix(why)}.`,
@@ -355,13 +355,13 @@ const EVENT_MESSAGES: EventFormatters<SentenceCode> = {
     `${wasRunning ? 'The run was interrupted. ' : ''}${problem ?? 'Lockstep had an internal error; see its log for details.'}`,
   'approval-expired': () => 'The approval expired while Lockstep was not running.',
   'start-missed': ({ at }) =>
-    `Lockstep was not running at the scheduled start time, ${formatScheduledTime(at)}. The run will not start late.`,
+    `Lockstep was not running at the scheduled start time, ${clockTime(at)}. The run will not start late.`,
   'approvals-lapsed': formatValidApprovalCount,
   'outside-window': ({ cluster, window }) => formatAccessDenied({ of: 'window', cluster, window }),
   'often-stopped': ({ times }) =>
     `Lockstep stopped ${times} times during this run and will not resume it automatically again.`,
   'long-down': ({ until }) =>
-    `Lockstep was down for too long. The run's lock expired at ${shortTime(until)}, and the members may have changed since.`,
+    `Lockstep was down for too long. The run's lock expired at ${clockTime(until)}, and the members may have changed since.`,
   'unknown-traces': ({ id, member }) =>
     `Step ${id} has run on ${member}, but Lockstep has no record of sending it, so Lockstep's data directory is an outdated copy.`,
   'earlier-copy': ({ problem }) => `Lockstep's data directory may be an outdated copy. ${problem}`,
@@ -391,7 +391,7 @@ const EVENT_MESSAGES: EventFormatters<SentenceCode> = {
 
   'held-by': ({ member, installation, run, by, until }, pkg) =>
     `${member} is locked by Lockstep installation ${installation ?? '?'} for its run ${run ?? '?'} ` +
-    `(requested by ${by ?? '?'}) until ${until === null ? 'an unknown time' : shortTime(until)}, according to ${formatLockPath(pkg)}. ` +
+    `(requested by ${by ?? '?'}) until ${until === null ? 'an unknown time' : clockTime(until)}, according to ${formatLockPath(pkg)}. ` +
     'Finish or abort that run, or wait for the lock to expire. If that host is permanently gone, use "recover" with --take-over.',
   'no-marker': ({ member }, pkg) =>
     `${member} has an invalid lock file. Find out who created it, then remove it with "${formatShellCommand({ of: 'remove-lock' }, pkg)}".`,
@@ -407,10 +407,10 @@ const EVENT_MESSAGES: EventFormatters<SentenceCode> = {
   'taken-over': ({ members, wasApproved }) =>
     `Took over ${wasApproved ? 'the locks' : 'the expired locks'} of another Lockstep installation on ${members.join(', ')}${wasApproved ? ', as approved' : ''}.`,
   'lease-expired': ({ until }) =>
-    `The run's lock on the members expired at ${shortTime(until)}, so the cluster may have been changed since.`,
+    `The run's lock on the members expired at ${clockTime(until)}, so the cluster may have been changed since.`,
   'lease-lost': () => 'The run has lost its lock on the members, so the cluster may have been changed since.',
   'others-kept-out': ({ until }) =>
-    `The run's lock keeps other Lockstep installations out until ${shortTime(until)}. Resuming after that requires a new approval.`,
+    `The run's lock keeps other Lockstep installations out until ${clockTime(until)}. Resuming after that requires a new approval.`,
 
   'patch-gone': ({ run, member }) => `No patch file of run ${run} remains on ${member}.`,
   'patch-unsure': ({ run, member, why }, pkg) =>

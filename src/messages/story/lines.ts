@@ -15,7 +15,7 @@ import { listAffectedMembers } from '../../domain/run/steps.ts';
 import { lacksOnlyConfirmation } from '../../domain/timeline/thread.ts';
 import { BREAK_GLASS_PREFIX, isByLockstep, type TimelineEntry } from '../../domain/timeline/timeline.ts';
 import { capitalize, inflect, listTruncated, splitSentences, truncateTitle } from '../../text/grammar.ts';
-import { formatDuration, formatScheduledTime } from '../../text/time.ts';
+import { formatDuration, clockTime } from '../../text/time.ts';
 import { formatRunAction } from '../cards/values.ts';
 import { formatRunFacts, isRunEvent } from '../runs/run.ts';
 import { findPauseCause, formatPaused } from '../runs/stop-cause.ts';
@@ -32,6 +32,8 @@ interface Subjects {
   /** The same before it has started, as in `the plan to remove m3`. */
   readonly plan: string;
   readonly run: Run | undefined;
+  /** The time of the entry. */
+  readonly now: number;
 }
 
 /** `run` is the entry's run, if it has one that is still stored. `maxNoteLength` limits the text of a user's note. */
@@ -46,7 +48,9 @@ export function formatEventLine(
   const plan = run === undefined ? id : `the plan to ${formatRunAction(run, 'base')}`;
   const [payload, ...rest] = getEntryPayloads(entry);
   const line =
-    payload === undefined ? null : formatPayload(entry, payload, rest.filter(isRunEvent), { who, what, plan, run });
+    payload === undefined
+      ? null
+      : formatPayload(entry, payload, rest.filter(isRunEvent), { who, what, plan, run, now: entry.happenedAt });
   if (line !== null) return line;
   if (entry.kind === 'finding-cleared') return entry.text.replace(/(?<=: ).*/s, shorten);
   if (entry.kind === 'note' && !isByLockstep(entry)) return `${who}: ${toOneLine(entry.text, maxNoteLength)}`;
@@ -89,9 +93,9 @@ const RUN_LINES: { readonly [C in RunEvent['code']]?: LineFormatter<C> } = {
   refused: (event, { who, what }) =>
     `${who} tried to ${event.act === 'vouch' ? 'mark a step as done in' : event.act} ${what}, but ${formatDenial(event)}`,
   starts: (_, { what, run }) => capitalize(run === undefined ? `${what} started` : formatRunAction(run, 'ongoing')),
-  'start-blocked': ({ at }, { what, run }, details) =>
-    joinLine(`As things stand, ${what} will not start at ${formatScheduledTime(at)}`, formatDetails(details, run)),
-  'start-possible': ({ at }, { what }) => `${capitalize(what)} can start at ${formatScheduledTime(at)} after all`,
+  'start-blocked': ({ at }, { what, run, now }, details) =>
+    joinLine(`As things stand, ${what} will not start at ${clockTime(at, now)}`, formatDetails(details, run)),
+  'start-possible': ({ at }, { what, now }) => `${capitalize(what)} can start at ${clockTime(at, now)} after all`,
   'taken-up': (_, { what }) => `Lockstep restarted and continues ${what}`,
   resumed: ({ by, verdict, steps }, { what }) =>
     `${toDisplayName(by)} ${verdict === 'retry' ? `resumed ${what}${steps.length === 0 ? '' : ' with a retry'}` : `marked a step of ${what} as done`}`,

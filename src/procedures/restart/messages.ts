@@ -5,7 +5,7 @@ import type { Plan } from '../../domain/plan/plan.ts';
 import type { PlanStage } from '../../domain/plan/step.ts';
 import { formatReported, inflect, listTruncated, plural, quoteOutput } from '../../text/grammar.ts';
 import { formatStopNote } from '../../text/stop-gate.ts';
-import { formatScheduledTime } from '../../text/time.ts';
+import { clockTime } from '../../text/time.ts';
 import type { RunningOperation } from '../../domain/observation/maintenance-facts.ts';
 import type { RefusalMessages } from '../../text/refusal-messages.ts';
 import { formatUnaffectedInstances, listSkippedWarnings } from '../shared/messages.ts';
@@ -78,7 +78,7 @@ function describeDaemons(plan: Plan, { details, skipped = [] }: Restart): Impact
 }
 
 function formatEndedOperation({ id, description, createdAt }: RunningOperation): string {
-  const since = createdAt === null ? '' : `, running since ${formatScheduledTime(createdAt)}`;
+  const since = createdAt === null ? '' : `, running since ${clockTime(createdAt)}`;
   return `The restart ends ${quoteOutput(description)} (${formatReported(id)}${since}), and its work is lost.`;
 }
 

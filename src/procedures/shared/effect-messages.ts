@@ -10,7 +10,7 @@ import type {
   RollbackParams,
 } from '../../domain/plan/plan-params.ts';
 import { listAll, inflect, listTruncated } from '../../text/grammar.ts';
-import { formatScheduledTime } from '../../text/time.ts';
+import { clockTime } from '../../text/time.ts';
 import { formatUnknownCode } from '../../text/unknown-code.ts';
 import type { ExcludedMember } from '../../domain/plan/effects.ts';
 import { findPreviousRevision, type Plan } from '../../domain/plan/plan.ts';
@@ -224,7 +224,7 @@ function formatRollback(plan: Plan, rollback: RollbackParams): string {
 export const HOLD_STEP_TITLE = 'Hold refreshes to keep this version';
 
 export function formatDowngradeRisk(members: readonly string[], at: number | null): string {
-  const when = at === null ? 'can come at any time' : `is due at ${formatScheduledTime(at)}`;
+  const when = at === null ? 'can come at any time' : `is due at ${clockTime(at)}`;
   return `snapd's next refresh ${when}, and may undo the downgrade on ${listTruncated(members)}`;
 }
 

@@ -28,7 +28,7 @@ test('renders a status card', () => {
         ['m2', 'no answer', '402', '? unknown'],
       ],
     ),
-    note('Read at ', time(1_790_000_000_000), ', in 850 ms.'),
+    note('Read at ', time(1_790_000_000_000, 1_790_100_000_000), ', in 850 ms.'),
     nextCommand('explain prod', 'recover prod'),
   ]);
   expect(renderMessage(card)).toMatchSnapshot();

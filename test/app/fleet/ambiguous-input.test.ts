@@ -77,3 +77,20 @@ test('a member after a duration is not read as its minutes and seconds', async (
   await team.type('Ada', 'reboot prod --at 2h30 m2');
   expect(await team.store.listRuns({})).toMatchObject([{ plan: { operation: { members: ['m2'] } } }]);
 });
+
+test.each([
+  ['reject prod', null],
+  ['reject on prod', null],
+  ['reject prod is busy', 'prod is busy'],
+])('%s records the reason %j', async (line, reason) => {
+  const team = await startTeam('prod');
+  await team.type('Ada', 'restart prod m2');
+  await team.type('Ben', line);
+  expect(await team.store.listRuns({ limit: 1 })).toMatchObject([{ state: 'rejected', approvals: [{ reason }] }]);
+});
+
+test('a mute accepts a time with the look-alike colon that Slack shows', async () => {
+  const team = await startTeam('prod');
+  const replies = await team.type('Ada', 'watch mute prod from tomorrow 18\u223600+01:00 to 20:00');
+  expect(replies).toContainEqual(saying(/17:00 UTC until .*19:00 UTC/));
+});

@@ -201,7 +201,7 @@ test('the approver hears what is down, the requester that the plan has expired, 
   await team.watch(1);
   expect(listCalls(team.messages).at(-1)).toMatchObject({
     mentions: ['slack:U2'],
-    summary: expect.stringMatching(/needs approval.*database has no quorum/),
+    summary: expect.stringMatching(/approval needed.*database has no quorum/),
   });
   expect(listCalls(await team.watch(18)).map(({ mentions }) => mentions)).toEqual([
     ['slack:U2'],

@@ -98,7 +98,7 @@ async function loseQuorumBriefly(team): Promise<void> {
 async function scheduleProd(team, at: string): Promise<string> {
   await team.type('Ada', `upgrade prod --at "${at}"`);
   await team.watch(1);
-  const card = team.messages.findLast(({ text }) => text.includes('needs approval')).text;
+  const card = team.messages.findLast(({ text }) => text.includes('approval needed')).text;
   await team.type('Ben', 'approve prod &');
   return card;
 }

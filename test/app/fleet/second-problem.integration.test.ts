@@ -26,7 +26,7 @@ test('a repair of one member leaves the incident of a dead host red, and the rep
 
   await team.press('Ada', card, 'Plan recovery');
   await team.watch(1);
-  expect(card).toMatchObject(saying(/needs approval/, { tone: 'danger' }));
+  expect(card).toMatchObject(saying(/approval needed/, { tone: 'danger' }));
   await team.type('Ben', 'approve');
   await team.watch(10);
   expect(card).toMatchObject(saying(/m2 is down.*db2 and web2 may be down.*Now: /s, { tone: 'danger' }));

@@ -72,5 +72,5 @@ test('a degraded zpool can be accepted, and blocks no reboot', async () => {
   expect(warning).toMatchObject(saying(/local has lost a disk on m2/, { mentions: [] }));
   await team.press('Ada', warning, 'Accept warning', 'a disk is ordered');
   expect(await answer('status prod')).toMatchObject(saying(/healthy/));
-  expect(await answer('reboot prod m1')).toMatchObject(saying(/needs approval/));
+  expect(await answer('reboot prod m1')).toMatchObject(saying(/approval needed/));
 });

@@ -73,7 +73,7 @@ describe.skipIf(process.platform !== 'linux')('a console attached to the service
     expect(listDataKinds(parseOutputLines(requested))).toEqual(['plan']);
     expect(listDataKinds(parseOutputLines(other))).toEqual(['help', 'incidents']);
     // The plan's card is also posted to the Slack channel.
-    await slack.until(() => slack.messages(SLACK.channel).some(({ text }) => text.includes('needs approval')));
+    await slack.until(() => slack.messages(SLACK.channel).some(({ text }) => text.includes('approval needed')));
     expect((await run(as('ben'), 'reject')).code).toBe(0);
   });
 

@@ -58,7 +58,7 @@ describe.skipIf(!linux)('the console with its own simulated cluster', () => {
       );
       // The incident card is a top-level message, and the run card is in its thread.
       expect(card?.thread).toBe(
-        requestLines.find((line) => line.thread === null && line.message.summary.endsWith('needs approval'))?.id,
+        requestLines.find((line) => line.thread === null && line.message.summary.includes('approval needed'))?.id,
       );
       const audit = await run(['audit', 'verify', '--data', home.path]);
       expect(audit).toMatchObject({ code: 0, stdout: expect.stringContaining('hash chain is intact:') });

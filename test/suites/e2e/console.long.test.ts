@@ -54,7 +54,7 @@ describe.skipIf(process.platform !== 'linux')('the console with a simulated clus
     expect(answer).toMatch(/Version skew .* 402 .* exits at every start, .* API is down .* Now: .* Evidence/);
     expect(result.stdout).not.toMatch(/Press any key|\.png/);
     expect(result.stdout.split('> timeline')[1].replace(/\s+/g, ' ')).toMatch(
-      /alice requested the recovery.*rolled back after the upgrade.* bob approved the recovery.* alice resolved/,
+      /alice asked to recover the cluster.*rolled back after the upgrade.* bob approved the plan to recover the cluster.* alice resolved/,
     );
     const [path = ''] = /\S+timeline-rehearsal\.html/.exec(result.stdout) ?? [];
     expect(readFileSync(path, 'utf8')).toMatch(/<title>[^<]*incident/i);

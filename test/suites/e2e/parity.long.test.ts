@@ -56,7 +56,7 @@ async function playAll(cleanup: Cleanup): Promise<readonly PlatformDriver[]> {
 
 /** The events in a thread, and the incident's card while a plan waits, are compared only between the chats. */
 function differsInConsole({ location, data, summary }: NormalizedMessage): boolean {
-  return data.length === 0 && (location === 'thread' || summary.endsWith('needs approval'));
+  return data.length === 0 && (location === 'thread' || summary.includes('approval needed'));
 }
 
 const cleanup: Cleanup = [];

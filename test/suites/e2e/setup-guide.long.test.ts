@@ -98,7 +98,7 @@ test.each(Object.keys(PLATFORMS))('the trial leads to a card and then to a recov
   await bot.interrupt();
   await openTerminal(startBot.split('\n').at(-1), options, 'connected as');
   enter('recover', 'rehearsal');
-  await expect.poll(readChannel, PATIENTLY).toContain('needs approval');
+  await expect.poll(readChannel, PATIENTLY).toContain('approval needed');
   await openTerminal(approve, options, 'approved');
   await expect.poll(readChannel, PATIENTLY).toMatch(RECOVERY_HEADLINE);
   expect(server.violations).toEqual([]);

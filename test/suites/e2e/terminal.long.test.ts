@@ -87,8 +87,8 @@ describe.skipIf(process.platform !== 'linux')('the demo in a terminal', () => {
         window.type(index % 2 === 0 ? '\r' : 'x');
       }
       expect(await window.ended).toBe(0);
-      expect(screens[2]).toMatch(/needs approval[^]*rolled back after the upgrade[^]*Rollback/);
-      expect(window.terminal.screen).toMatch(/bob approved the recovery[^]*healthy again[^]*\.html/);
+      expect(screens[2]).toMatch(/approval needed[^]*rolled back after the upgrade[^]*Rollback/);
+      expect(window.terminal.screen).toMatch(/bob approved the plan to recover the cluster[^]*healthy again[^]*\.html/);
       expect(window.terminal.everything).not.toContain('Press any key');
     },
   );

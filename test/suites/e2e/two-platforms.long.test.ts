@@ -74,7 +74,7 @@ describe.skipIf(process.platform !== 'linux')('Slack and Discord at once', () =>
     const before = recorder.handled();
     slack.command(SLACK.ada, SLACK.channel, 'recover rehearsal');
     await recorder.untilHandled(before + 1);
-    await slack.until(() => slack.messages(SLACK.channel).some(({ text }) => text.includes('needs approval')));
+    await slack.until(() => slack.messages(SLACK.channel).some(({ text }) => text.includes('approval needed')));
     expect((await service.lockstep.store.listRuns({}))[0]?.state).toBe('awaiting-approval');
     // The Discord cards stay in the outbox until Discord is reachable again.
     expect(await service.lockstep.store.pendingCards()).toBeGreaterThan(0);

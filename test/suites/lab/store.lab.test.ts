@@ -126,7 +126,7 @@ test("after the founding repair without a hold, the cards give snapd's next refr
   expectSucceeded(await type('unhold lab', ...APPROVE));
   await reachScenario(lab, 'downgraded-all');
 
-  const due = `${weekday} ${tomorrow.toISOString().slice(0, 10)} 23:00Z`;
+  const due = `${weekday} ${tomorrow.getUTCDate()} ${tomorrow.toUTCString().slice(8, 11)} 23:00 UTC`;
   const planned = await type('recover lab --strategy stop-patch-start --instances keep');
   expect(JSON.stringify(planned.lines.map(({ message }) => message))).toContain(due);
   const end = await type(...APPROVE);

@@ -2,7 +2,7 @@
 import { assertNever } from '../../../src/domain/common/assert-never.ts';
 import type { Block, Inline } from '../../../src/chat/message.ts';
 import { toVisibleLine } from '../../../src/chat/visible.ts';
-import { shortTime } from '../../../src/text/time.ts';
+import { clockTime } from '../../../src/text/time.ts';
 import type { JsonOutput } from '../../../src/json/data.ts';
 import { DISCORD, SLACK } from './chat-world.ts';
 import { listRecordedData, getLatestRevision, type RecordedMessage } from './recorder.ts';
@@ -218,7 +218,7 @@ function plainBlock(block: Block): readonly string[] {
 }
 
 function plainInline(part: Inline): string {
-  if (part.kind === 'time') return shortTime(part.at);
+  if (part.kind === 'time') return clockTime(part.at, part.now);
   if (part.kind === 'user') return part.name;
   return part.text;
 }

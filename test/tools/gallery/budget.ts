@@ -5,7 +5,7 @@ import { assertNever } from '../../../src/domain/common/assert-never.ts';
 import { countPhoneLines, MAX_CARD_LINES } from '../../../src/chat/budget.ts';
 import type { Block, Inline, Message } from '../../../src/chat/message.ts';
 import { gridLines, listItem, singleGridLines, toChatTable } from '../../../src/chat/table.ts';
-import { shortTime } from '../../../src/text/time.ts';
+import { clockTime } from '../../../src/text/time.ts';
 import { findDisplayName } from './people.ts';
 import type { CardSample } from './card-sample.ts';
 
@@ -81,7 +81,7 @@ function countTableLines(block: Extract<Block, { kind: 'table' }>): number {
 }
 
 function toPlainText(part: Inline): string {
-  if (part.kind === 'time') return shortTime(part.at);
+  if (part.kind === 'time') return clockTime(part.at, part.now);
   if (part.kind === 'user') return `@${findDisplayName(part.principal.split(':').at(-1) ?? '') ?? part.name}`;
   return part.text;
 }

@@ -52,7 +52,7 @@ const anyInline: fc.Arbitrary<Inline> = fc.oneof(
   anyText().map((text): Inline => ({ kind: 'plain', text })),
   anyText().map((text): Inline => ({ kind: 'strong', text })),
   anyText().map((text): Inline => ({ kind: 'mono', text })),
-  fc.integer({ min: 0, max: 4_000_000_000_000 }).map((at): Inline => ({ kind: 'time', at })),
+  fc.integer({ min: 0, max: 4_000_000_000_000 }).map((at): Inline => ({ kind: 'time', at, now: 0 })),
   fc
     .tuple(fc.constantFrom('discord:123456789012345678', 'console:bob', 'slack:U1', 'discord:x'), anyText(40))
     .map(([principal, name]): Inline => ({ kind: 'user', principal, name })),

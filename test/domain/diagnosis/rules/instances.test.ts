@@ -15,6 +15,8 @@ import { RELEASES } from '../../../support/observation/releases.ts';
 import { formatShellCommand } from '../../../../src/text/shell-commands.ts';
 import { assessHealth } from '../../../../src/domain/diagnosis/health.ts';
 import { guardCopies } from '../../../../src/procedures/shared/evacuation.ts';
+import { getDiagnosisContext } from '../../../../src/domain/diagnosis/diagnosis-context.ts';
+import { createEndFinder } from '../../../../src/domain/diagnosis/problem-sources.ts';
 import { execFileSync } from 'node:child_process';
 import { SNAP_LXD } from '../../../../src/domain/observation/packaging.ts';
 
@@ -293,4 +295,14 @@ test('counts all of 10,000 second copies, and lists commands for the first', () 
   expect(findings[0].title).toBe('Multiple instances run on more than one member: 10000 instances, on m1 and m3');
   expect(remediation[0].commands).toHaveLength(50 + 1);
   expect(remediation[0].byHand[0].text).toMatch(/^Kill c0, c1, .*, c48 and c49 on m3,/);
+});
+
+test.each<[string, Partial<State>, string | null]>([
+  ['runs where it is recorded', {}, 'cleared'],
+  ['is recorded elsewhere', { recorded: { m1: ['c3'] } }, null],
+  ['is on a member that is still evacuated', { row: { m3: { state: 'evacuated' } } }, null],
+])('whether a stray instance that %s has ended, while an operation is listed', (_, state, end) => {
+  const observation = observe({ running: { m3: ['c3'] }, recorded: { m3: ['c3'] }, moving: 'm3', ...state });
+  const findEnd = createEndFinder(getDiagnosisContext(observation, RELEASES), diagnose(observation, RELEASES));
+  expect(findEnd({ kind: 'instance-stray', member: 'm3', subject: 'c3' })).toBe(end);
 });
