@@ -104,7 +104,9 @@ describe('a recovery', () => {
     const incident = await world.store.findOpenIncident(aCluster().name);
     expect(incident).toMatchObject({ origin: 'recover', severity: 'critical', runs: [only(lines, 'plan').run] });
     const later = await world.type('bob', 'approve');
-    expect(later.find((line) => line.message.summary.includes('bob approved the recovery'))?.thread).toBe(card?.id);
+    expect(
+      later.find((line) => line.message.summary.includes('bob approved the plan to recover the cluster'))?.thread,
+    ).toBe(card?.id);
   });
 
   test('that has brought LXD back removes the outage from the incident card, until a later probe finds it again', async () => {

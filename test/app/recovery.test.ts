@@ -216,9 +216,11 @@ describe('approve', () => {
     const lines = await world.type('bob', 'approve');
     expect(world.started).toEqual([run]);
     expect(listData(lines)).toEqual([expect.objectContaining({ kind: 'run', run, state: 'approved' })]);
-    expect(lines.some((line) => line.thread !== null && line.message.summary === 'bob approved the recovery')).toBe(
-      true,
-    );
+    expect(
+      lines.some(
+        (line) => line.thread !== null && line.message.summary === 'bob approved the plan to recover the cluster',
+      ),
+    ).toBe(true);
     expect(await world.store.findRun(run)).toMatchObject({
       approvals: [{ by: 'console:bob', describedAs: 'console:bob (OS user root)', decision: 'approve' }],
     });
@@ -269,7 +271,7 @@ describe('approve', () => {
     setUp();
     await draft();
     expect(only(await world.type('bob', 'approve --confirm-stop 3'), 'refusal').reasons).toMatchObject([
-      { code: 'confirm-stop', text: expect.stringContaining('The recovery on prod') },
+      { code: 'confirm-stop', text: expect.stringContaining('On prod, the plan to recover the cluster') },
     ]);
     expect(world.started).toEqual([]);
   });

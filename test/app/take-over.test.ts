@@ -53,8 +53,8 @@ test('the plan shows who holds the lock and for how long, what that run planned 
   const lines = await world.type('alice', 'recover prod --take-over');
   const { run } = only(lines, 'plan');
   const card = JSON.stringify(lines.map(({ message }) => message));
-  expect(card).toContain('ops2-bb has locked m1, m2, m3 since 2026-11-23 09:00:00Z for its run r999zzz');
-  expect(card).toContain('expires at 2026-11-23 12:00:00Z');
+  expect(card).toContain('ops2-bb has locked m1, m2, m3 since Mon 23 Nov 09:00 UTC for its run r999zzz');
+  expect(card).toContain('expires at Mon 23 Nov 12:00 UTC');
   expect(card).toContain('that run is stop-patch-start');
   expect(card).toContain('left behind: a backup on m1, m2, m3.');
   expect(card).toContain('restore cluster.healing_threshold to 300 s');

@@ -13,11 +13,13 @@ test('the thread has one line per event, with names, and ends with the report', 
   const stage = createStage({ platform: 'slack' });
   const say = async (role, line) => readLines(await stage.say(role, line));
   expect(await say('ada', 'recover prod --reason "rolled back"')).toEqual([
-    expect.stringMatching(/^Ada opened a critical incident: Version skew/),
+    expect.stringMatching(/^Ada opened a critical incident\. Version skew/),
   ]);
   expect(await say('ada', 'incident ack')).toEqual(['Ada acknowledged the incident']);
   expect(await say('ada', 'incident note customers report errors')).toEqual(['Ada: customers report errors']);
-  expect(await say('ada', 'approve')).toEqual(['Ada tried to approve the recovery, but is not allowed to']);
+  expect(await say('ada', 'approve')).toEqual([
+    'Ada tried to approve the plan to recover the cluster, but is not allowed to',
+  ]);
   expect(await say('ada', 'approve')).toEqual([]);
   expect(await say('ben', 'approve')).toEqual([]);
   expect(readText(await stage.runCard())).toMatch(/requested by Ada: “rolled back”.*by Ben/);
@@ -53,7 +55,7 @@ test('a break-glass approval is marked in the thread and on the card', async () 
   const stage = createStage({ platform: 'slack' });
   await stage.say('ada', 'recover prod');
   const lines = readLines(await stage.say('cleo', 'approve --break-glass "Ben is asleep"'));
-  expect(lines).toEqual(['BREAK-GLASS: Cleo approved the recovery: “Ben is asleep”']);
+  expect(lines).toEqual(['BREAK-GLASS: Cleo approved the plan to recover the cluster: “Ben is asleep”']);
   await stage.work();
   expect(readText(await stage.runCard())).toContain('Break-glass approval by Cleo: “Ben is asleep”');
 });

@@ -186,7 +186,7 @@ describe('a target', () => {
       'upgrade prod v5.21.3 --at next tue 2am CET --reason monthly update --dry-run',
     );
     expect(JSON.stringify(lines)).toContain(
-      String.raw`upgrade prod --to 32455 --at \"Tue 2026-11-24 01:00Z\" --reason \"monthly update\"`,
+      String.raw`upgrade prod --to 32455 --at \"Tue 24 Nov 01:00 UTC\" --reason \"monthly update\"`,
     );
   });
 });

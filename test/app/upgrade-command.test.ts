@@ -247,7 +247,7 @@ test('a change to an older release is called a downgrade', async () => {
   const read = async (line: string) => summaries(await world.type('alice', line)).join('\n');
   expect(await read('upgrade prod --to 5.0.2')).toContain('Cannot downgrade prod');
   expect(await read('upgrade prod --to 5.21.3 --dry-run')).toContain('dry run of the downgrade to LXD 5.21.3');
-  expect(await read('upgrade prod --to 5.21.3')).toContain('downgrade to LXD 5.21.3 needs approval');
+  expect(await read('upgrade prod --to 5.21.3')).toContain('approval needed to downgrade the cluster to LXD 5.21.3');
   expect(JSON.stringify(await world.type('alice', 'status prod'))).toContain('Downgrade run');
   const [run] = await world.store.listRuns({});
   expect((['running', 'succeeded', 'aborted'] as const).map((state) => formatRunHeadline({ ...run, state }))).toEqual([

@@ -31,9 +31,9 @@ test('the timeline has the date once and one short line per event, without steps
   await stage.work();
   const { blocks } = await reply(stage, 'timeline', 'timeline');
   const events = blocks.flatMap(({ fields = [] }) => fields.map(({ label, value }) => `${label} ${value[0].text}`));
-  expect(events).toContainEqual(expect.stringMatching(/^\d\d:\d\d Ben approved the recovery$/));
+  expect(events).toContainEqual(expect.stringMatching(/^\d\d:\d\d Ben approved the plan to recover the cluster$/));
   expect(events.filter((event) => event.length > 100)).toEqual([]);
-  expect(JSON.stringify(blocks).match(/\d{4}-\d\d-\d\d/g)).toHaveLength(1);
+  expect(JSON.stringify(blocks).match(/\d\d Nov/g)).toHaveLength(1);
   expect(JSON.stringify(blocks)).not.toMatch(/hash|write-patch/i);
 });
 

@@ -8,7 +8,7 @@ const ENDED = { code: 'ended', as: 'succeeded' };
 const ENTRIES = {
   skew: { kind: 'finding-appeared', finding: 'stale-counter', text: 'Skew' },
   full: { kind: 'finding-appeared', finding: 'disk-low', text: 'Full' },
-  'opened: Skew': { kind: 'incident-opened', says: [{ code: 'incident-opened', title: 'Skew' }] },
+  'opened. Skew.': { kind: 'incident-opened', says: [{ code: 'incident-opened', title: 'Skew' }] },
   online: { kind: 'member-state', state: 'serving' },
   'online long before': { kind: 'member-state', state: 'serving', happenedAt: -300_000 },
   'online elsewhere': { kind: 'member-state', state: 'serving', incident: 'i2' },
@@ -32,12 +32,12 @@ function show(lines: readonly string[]): readonly string[] {
 }
 
 test('names the cause once, and says once that it is repaired', () => {
-  const story = ['skew', 'opened: Skew', 'online', 'cleared', 'healthy', 'unaffected', 'succeeded', 'mitigated'];
+  const story = ['skew', 'opened. Skew.', 'online', 'cleared', 'healthy', 'unaffected', 'succeeded', 'mitigated'];
   expect(show(story)).toEqual(['skew', 'opened', 'succeeded']);
 });
 
 test.each([
-  ['skew', 'full', 'opened: Skew'],
+  ['skew', 'full', 'opened. Skew.'],
   ['online', 'cleared', 'unverified', 'mitigated'],
   ['online', 'cleared', 'still open', 'mitigated'],
   ['online', 'c1 down', 'succeeded'],

@@ -30,7 +30,7 @@ import {
 } from '../../messages/cards/run.ts';
 import { buildReplanCommand, formatRunState, STEP_LABELS, formatStrategySummary } from '../../messages/cards/values.ts';
 import { isoTime, clockTime, formatDuration, formatElapsed } from '../../text/time.ts';
-import { listTruncated, quoteOutput } from '../../text/grammar.ts';
+import { listTruncated, quoteOutput, splitSentences } from '../../text/grammar.ts';
 import { formatHostProgress, HOST_PROGRESS_COLUMNS } from '../../procedures/reboot/messages.ts';
 import { formatStageTitle } from '../../messages/plans/stages.ts';
 import { formatRunNow } from '../../messages/cards/run-now.ts';
@@ -118,7 +118,7 @@ export function progressBlocks(run: Run, now: number, lines: number = MAX_EXPLAN
     ...hostProgressBlocks(run),
     ...scheduleBlocks(run),
     ...cardExplanationBlocks(run, lines),
-    ...excludedMemberBlocks(run),
+    ...excludedMemberBlocks(run, run.state === 'paused' ? 'short' : 'full'),
     ...resultBlocks(run),
     ...abortBlocks(run),
     ...outcomeBlocks(run, now),
@@ -231,7 +231,7 @@ export function runDetailMessage(run: Run, now: number, prunedAt: number | null 
     heading(title),
     text(RUN_CARD.strategy(run.strategy, formatStrategySummary(run.strategy))),
     ...fullExplanationBlocks(run),
-    ...excludedMemberBlocks(run),
+    ...excludedMemberBlocks(run, 'full'),
     ...followUpBlocks(run),
     ...resultBlocks(run),
     ...abortBlocks(run),
@@ -337,8 +337,11 @@ export function findFollowUp({ cluster, state, plan }: Run): FollowUp | undefine
   return getMessages(procedure).followUp?.(cluster, procedure, getPackaging(plan));
 }
 
-function excludedMemberBlocks({ plan }: Run): readonly Block[] {
-  return plan.givenUp === undefined ? [] : [text(strong(RUN_CARD.followUp()), formatExcludedFollowUp(plan.givenUp))];
+/** The short form has only the warning, and leaves the steps to Details. */
+function excludedMemberBlocks({ plan }: Run, form: 'short' | 'full'): readonly Block[] {
+  if (plan.givenUp === undefined) return [];
+  const followUp = formatExcludedFollowUp(plan.givenUp);
+  return [text(strong(RUN_CARD.followUp()), form === 'full' ? followUp : (splitSentences(followUp)[0] ?? ''))];
 }
 
 function followUpBlocks(run: Run): readonly Block[] {

@@ -1,4 +1,5 @@
 /** The Now line of a run card: what to do, and which button to press. */
+import { assertNever } from '../../domain/common/assert-never.ts';
 import { lxdCommand, type RichText, richText } from '../../domain/common/rich-text.ts';
 import { getPackaging, type Packaging } from '../../domain/observation/packaging.ts';
 import { formatNextCommand } from '../../domain/remediation/next-command.ts';
@@ -14,7 +15,7 @@ import { listPauseEvents } from '../runs/stop-cause.ts';
 import { buildReplanCommand } from './values.ts';
 
 const PRESS_ABORT = `press ${abortLabel(false)}`;
-const CHECK_STATUS = 'press Check status to see what the cluster needs';
+const CHECK_STATUS = 'press Check status for the next step';
 
 /** Returns null if the run needs nothing from an operator. */
 export function formatRunNow(run: Run): RichText | null {
@@ -33,8 +34,15 @@ export function formatRunNow(run: Run): RichText | null {
       return adviseAfterEarlyEnd(run, events);
     case 'succeeded':
       return adviseOnRemainingProblem(events);
-    default:
+    case 'drafted':
+    case 'awaiting-approval':
+    case 'running':
+    case 'rejected':
+    case 'rolled-back':
+    case 'superseded':
       return null;
+    default:
+      return assertNever(run.state);
   }
 }
 
@@ -65,27 +73,27 @@ function formatRetryButton(run: Run): string {
   return other === undefined ? label : `${label} for each member`;
 }
 
+/** The sentence of each of these names what stands in the way. */
+const OBSTACLES: ReadonlySet<string | undefined> = new Set<RunEvent['code']>([
+  'gate-closed',
+  'held-by',
+  'lock-rejected',
+  'no-marker',
+  'not-marked',
+  'outside-window',
+  'silent',
+]);
+
 /** Says what must come before a retry. That depends on the first event, which is the cause of the pause. */
 function adviseRetry(run: Run, events: readonly RunEvent[], retry: string): RichText {
   const status = lxdCommand(`status ${run.cluster}`);
-  switch (events[0]?.code) {
-    case 'step-open':
-    case 'ready-to-resume':
-      return findEvent(events, 'step-open') === undefined ? `${retry}.` : adviseOnOpenSteps(run, events, retry);
-    case 'not-in-step':
-    case 'end-missed':
-      return richText`fix what ${status} shows, then ${retry} to verify again.`;
-    case 'gate-closed':
-    case 'held-by':
-    case 'lock-rejected':
-    case 'no-marker':
-    case 'not-marked':
-    case 'outside-window':
-    case 'silent':
-      return `once that is resolved, ${retry}.`;
-    default:
-      return richText`check the cluster with ${status}, then ${retry}.`;
-  }
+  const cause = events[0]?.code;
+  if (cause === 'step-open' || cause === 'ready-to-resume')
+    return findEvent(events, 'step-open') === undefined ? `${retry}.` : adviseOnOpenSteps(run, events, retry);
+  if (cause === 'not-in-step' || cause === 'end-missed')
+    return richText`fix what ${status} shows, then ${retry} to verify again.`;
+  if (OBSTACLES.has(cause)) return `once that is resolved, ${retry}.`;
+  return richText`check the cluster with ${status}, then ${retry}.`;
 }
 
 function adviseOnOpenSteps(run: Run, events: readonly RunEvent[], retry: string): RichText {
@@ -95,7 +103,7 @@ function adviseOnOpenSteps(run: Run, events: readonly RunEvent[], retry: string)
   if (remedy !== undefined) return `${formatRemedy(remedy, { retry, abort: PRESS_ABORT })}.`;
   const host = findEvent(events, 'host-not-back')?.member;
   if (host !== undefined) return `check ${host}'s console, then ${retry}. It will not reboot ${host} again.`;
-  if (steps.every(({ note }) => isConnectionProblem(note))) return `check the SSH access to ${members}, then ${retry}.`;
+  if (steps.every(({ note }) => isConnectionProblem(note))) return `check ${members} over SSH, then ${retry}.`;
   return `see Details and fix the cause on ${members}, then ${retry}.`;
 }
 
@@ -114,7 +122,7 @@ function adviseNewPlan(run: Run, events: readonly RunEvent[]): RichText {
   }
   const command = buildReplanCommand(run, run.plan.startsAt === undefined ? null : '<time>');
   const replan = canPlanAgain(run) ? `press ${planAgainLabel()}` : richText`run ${lxdCommand(command)}`;
-  if (run.state !== 'failed') return richText`if this is still needed, ${replan}.`;
+  if (run.state !== 'failed') return richText`${replan} if it is still needed.`;
   const remedy = findRemedy(events, getPackaging(run.plan));
   if (remedy?.afterAbort !== undefined) return `${CHECK_STATUS}.`;
   return richText`${remedy?.fix ?? 'fix the cause'}, then ${replan}.`;

@@ -189,26 +189,25 @@ function addAdvice(fact: RichText, advice: RichText | null): RichText {
   return advice === null ? fact : richText`${fact} ${advice}`;
 }
 
+const ADVICE: { readonly [C in RunEvent['code']]?: (event: RunEvent<C>, pkg: Packaging) => RichText | null } = {
+  'step-open'({ note }, pkg) {
+    const remedy = findStepRemedy(findStepReason(note), pkg);
+    return remedy === undefined ? null : `${capitalize(formatRemedy(remedy, { retry: 'retry', abort: 'abort' }))}.`;
+  },
+  'patch-spent': ({ run, cluster }) =>
+    richText`For a new plan, run ${lxdCommand(`abort ${run}`)} and then ${lxdCommand(`recover ${cluster}`)}.`,
+  'host-not-back': ({ isEnding }) =>
+    `Check the host's console${isEnding ? '' : ', then retry: that only waits again and never repeats the reboot'}.`,
+  'upgrade-split': formatPartialUpgradeAdvice,
+  'not-in-step': ({ next, command }) =>
+    command === undefined
+      ? `${next}.`
+      : richText`${next === '' ? 'Run' : `${next}:`} ${lxdCommand(formatNextCommand(command))}.`,
+};
+
 /** Says what to do about an event, for text that has no Now line. */
-function formatAdvice(event: RunEvent, pkg: Packaging): RichText | null {
-  switch (event.code) {
-    case 'step-open': {
-      const remedy = findStepRemedy(findStepReason(event.note), pkg);
-      return remedy === undefined ? null : `${capitalize(formatRemedy(remedy, { retry: 'retry', abort: 'abort' }))}.`;
-    }
-    case 'patch-spent':
-      return richText`For a new plan, run ${lxdCommand(`abort ${event.run}`)} and then ${lxdCommand(`recover ${event.cluster}`)}.`;
-    case 'host-not-back':
-      return `Check the host's console${event.isEnding ? '' : ', then retry: that only waits again and never repeats the reboot'}.`;
-    case 'upgrade-split':
-      return formatPartialUpgradeAdvice(event, pkg);
-    case 'not-in-step':
-      return event.command === undefined
-        ? `${event.next}.`
-        : richText`${event.next === '' ? 'Run' : `${event.next}:`} ${lxdCommand(formatNextCommand(event.command))}.`;
-    default:
-      return null;
-  }
+function formatAdvice<C extends RunEvent['code']>(event: RunEvent<C>, pkg: Packaging): RichText | null {
+  return Object.hasOwn(ADVICE, event.code) ? (ADVICE[event.code]?.(event, pkg) ?? null) : null;
 }
 
 function formatFact<C extends SentenceCode>(payload: RunEvent<C>, pkg: Packaging): RichText {

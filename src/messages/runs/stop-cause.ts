@@ -33,15 +33,15 @@ const CAUSES: Readonly<Partial<Record<RunEvent['code'], string>>> = {
   'lease-expired': 'its lock expired',
   'lease-lost': 'its lock was lost',
   'marker-gone': 'its lock was lost',
-  changed: 'the cluster changed after the plan was made',
-  misfit: 'the cluster changed after the plan was made',
+  changed: 'the cluster has changed',
+  misfit: 'the cluster has changed',
   'gate-closed': 'the next step is not safe yet',
   'not-in-step': 'the final verification failed',
   'end-missed': 'the final verification failed',
 };
 
 export function formatStaleCause([first]: readonly RunEvent[]): string {
-  return (first === undefined ? undefined : CAUSES[first.code]) ?? 'the cluster changed after the plan was made';
+  return (first === undefined ? undefined : CAUSES[first.code]) ?? 'the cluster has changed';
 }
 
 export interface PauseCause {

@@ -90,8 +90,8 @@ const RUN_LINES: { readonly [C in RunEvent['code']]?: LineFormatter<C> } = {
   approved: formatApproval,
   reapproved: formatApproval,
   rejected: ({ why }, { who, plan }) => `${who} rejected ${plan}${quote(why)}`,
-  refused: (event, { who, what }) =>
-    `${who} tried to ${event.act === 'vouch' ? 'mark a step as done in' : event.act} ${what}, but ${formatDenial(event)}`,
+  refused: (event, subjects) =>
+    `${subjects.who} tried to ${formatAttempt(event, subjects)}, but ${formatDenial(event)}`,
   starts: (_, { what, run }) => capitalize(run === undefined ? `${what} started` : formatRunAction(run, 'ongoing')),
   'start-blocked': ({ at }, { what, run, now }, details) =>
     joinLine(`As things stand, ${what} will not start at ${clockTime(at, now)}`, formatDetails(details, run)),
@@ -140,6 +140,11 @@ function formatApproval({ code, dead, glass }: RunEvent<'approved' | 'reapproved
   const confirmed = dead === undefined ? '' : ` and confirmed ${listTruncated(dead)} as dead`;
   const line = `${who} approved ${plan}${code === 'reapproved' ? ' again' : ''}${confirmed}`;
   return glass === null ? line : `${BREAK_GLASS_PREFIX}: ${line}${quote(glass)}`;
+}
+
+function formatAttempt({ act }: RunEvent<'refused'>, { what, plan }: Subjects): string {
+  if (act === 'vouch') return `mark a step as done in ${what}`;
+  return `${act} ${act === 'approve' || act === 'reject' ? plan : what}`;
 }
 
 function formatDenial({ reasons }: RunEvent<'refused'>): string {

@@ -25,7 +25,7 @@ export const RECOVER_QUORUM_MESSAGES: ProcedureMessages<'recover-quorum'> = {
   summary: 'restore the quorum without the dead members, from the newest raft log of the survivors',
   refusalTitle: (cluster) => `Cannot recover the quorum of ${cluster}`,
   noun: () => 'quorum recovery',
-  action: () => ({ verb: 'recover', object: 'the quorum' }),
+  action: () => ({ verb: 'recover', object: 'quorum' }),
   success: ({ members }) => `quorum recovered without ${listTruncated(members)}`,
   describe,
   verified: ({ members, details }, pkg) =>

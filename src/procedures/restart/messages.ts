@@ -3,7 +3,7 @@ import type { PlannedOperation } from '../../domain/plan/operations/requests.ts'
 import type { RestartDetails, RestartRefusals } from '../../domain/plan/operations/restart.ts';
 import type { Plan } from '../../domain/plan/plan.ts';
 import type { PlanStage } from '../../domain/plan/step.ts';
-import { formatReported, inflect, listTruncated, plural, quoteOutput } from '../../text/grammar.ts';
+import { formatReported, listTruncated, plural, quoteOutput } from '../../text/grammar.ts';
 import { formatStopNote } from '../../text/stop-gate.ts';
 import { clockTime } from '../../text/time.ts';
 import type { RunningOperation } from '../../domain/observation/maintenance-facts.ts';

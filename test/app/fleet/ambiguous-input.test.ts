@@ -92,5 +92,5 @@ test.each([
 test('a mute accepts a time with the look-alike colon that Slack shows', async () => {
   const team = await startTeam('prod');
   const replies = await team.type('Ada', 'watch mute prod from tomorrow 18\u223600+01:00 to 20:00');
-  expect(replies).toContainEqual(saying(/17:00 UTC until .*19:00 UTC/));
+  expect(replies).toMatchObject([saying(/17:00 UTC until .*19:00 UTC/)]);
 });
