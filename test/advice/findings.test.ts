@@ -16,7 +16,7 @@ test('the most severe findings are listed and the rest are counted', () => {
     );
   const critical = ['m1', 'm2', 'm3', 'm4', 'm5'].map((name) => buildFinding(name, 'critical'));
   expect(formatRunEvents([summarizeFindings([...critical, buildFinding('m6', 'info')], SNAP_LXD)], SNAP_LXD)).toMatch(
-    /: [^;]* m1 \(critical\); [^;]* m2 \(critical\); [^;]* m3 \(critical\); and 2 more\.$/,
+    / 5 problems\. [^.]* m1 \(critical\)\. [^.]* m2 \(critical\)\. [^.]* m3 \(critical\)\.$/,
   );
   expect(formatRunEvents([summarizeFindings([buildFinding('m6', 'info')], SNAP_LXD)], SNAP_LXD)).toContain(
     'no problems',

@@ -199,8 +199,8 @@ test('watch mute accepts informal durations and times, and reports when the mute
   setUp('prod');
   const until = async (input: string): Promise<number> => {
     const [line] = await world.type('alice', `watch mute prod ${input}`);
-    const [end = ''] = /(?<=until \w+ )[\d-]+ [\d:]+Z/.exec(line?.message.summary ?? '') ?? [];
-    return Date.parse(end.replace(' ', 'T'));
+    const [end = ''] = /(?<=until \w+ )\d+ \w+ [\d:]+ UTC/.exec(line?.message.summary ?? '') ?? [];
+    return Date.parse(end.replace(/ (?=\d\d:)/, ' 2026 '));
   };
   const now = Math.floor(NOW / 1000) * 1000;
   for (const input of ['2h30m', '2h30', '2.5h', '150 min', 'for 2h 30m', '2 h 30 min.']) {
@@ -213,7 +213,7 @@ test('watch mute accepts informal durations and times, and reports when the mute
   }
   // The end time is also accepted in the format that the reply prints.
   const [line] = await world.type('alice', 'watch mute prod 3h');
-  const [printed = ''] = /(?<=until \w+ )[\d-]+ [\d:]+Z/.exec(line?.message.summary ?? '') ?? [];
+  const [printed = ''] = /(?<=until \w+ )\d+ \w+ [\d:]+ UTC/.exec(line?.message.summary ?? '') ?? [];
   expect(await until(printed)).toBe(now + 180 * MINUTE);
 });
 

@@ -251,7 +251,7 @@ test('a change to an older release is called a downgrade', async () => {
   expect(JSON.stringify(await world.type('alice', 'status prod'))).toContain('Downgrade run');
   const [run] = await world.store.listRuns({});
   expect((['running', 'succeeded', 'aborted'] as const).map((state) => formatRunHeadline({ ...run, state }))).toEqual([
-    expect.stringMatching(/^downgrading, /),
+    expect.stringMatching(/^downgrading the cluster to LXD 5\.21\.3, /),
     'downgraded to LXD 5.21.3',
     'downgrade aborted',
   ]);

@@ -52,7 +52,7 @@ describe('an interrupted run that has changed nothing becomes stale', () => {
     await expectStale(
       fixture,
       (await fixture.restart().reconcile())[0],
-      /^The run's lock on the members expired at .*Z/,
+      /^The run's lock on the members expired at .* UTC/,
     );
   });
 

@@ -50,7 +50,7 @@ describe.each(['data-busy', 'data-full'] as const)('when the store fails with %s
     const fixture = await createEngineFixture();
     await fixture.restart({ store: createFailingStore(fixture, code, 60_000) }).start(RUN);
     expect(fixture.notifications).toEqual([
-      expect.stringMatching(/unable to write to its database since .*Z\. Held\.$/),
+      expect.stringMatching(/unable to write to its database since .* UTC\. Held\.$/),
       expect.stringMatching(/writable again after 1 min \d+ s\.$/),
     ]);
   });

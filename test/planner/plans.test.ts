@@ -106,7 +106,7 @@ describe('patch-in-place', () => {
     };
     const { raw } = planAndFormat(downgradedAll({ m2: unheld(9), m3: unheld(7) }));
     expect(Object.fromEntries(summarizePlan(requirePlan(raw))).Warning).toMatch(
-      /2026-11-23 07:00Z.*undo the downgrade on m2 and m3.*hold prod$/,
+      /Mon 23 Nov 07:00 UTC.*undo the downgrade on m2 and m3.*hold prod$/,
     );
     expect(Object.fromEntries(summarizePlan(requirePlan(planAndFormat(downgradedAll()).raw))).Warning).toBeUndefined();
   });

@@ -53,7 +53,7 @@ function formatMuteHint(cluster: string, error: MuteEndError): RichText {
   const isUnreadPeriod = error.of === 'unread' && (error.error.of === 'range' || looksLikePeriod(error));
   return isUnreadPeriod || error.of === 'recurring' || error.of === 'backward'
     ? richText`For a period, ${mute('from sunday 02:00 to 04:00')}`
-    : richText`${mute('2h')}, or 18:00 (UTC), or 23 Nov 18:00. A reason goes after --reason`;
+    : richText`${mute('2h')}, or 18:00 (UTC), or sat 06:00. A reason goes after --reason`;
 }
 
 function looksLikePeriod({ typed, error }: Extract<MuteEndError, { readonly of: 'unread' }>): boolean {

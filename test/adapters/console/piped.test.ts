@@ -89,7 +89,7 @@ describe('a console session', () => {
     await world.type('alice', 'recover prod');
     const before = printed.length;
     await world.type('bob', 'approve');
-    expect(printed.slice(before)).toEqual(['┊   bob approved the recovery']);
+    expect(printed.slice(before)).toEqual(['┊   bob approved the plan to recover the cluster']);
     expect(
       printed
         .slice(0, before)

@@ -255,7 +255,7 @@ describe('Discord payloads', () => {
       text('✗ Every member runs ', strong('5.21.2'), ', the database records 402'),
       fields([
         ['Health', 'critical'],
-        ['Read at', [time(1_763_884_656_000)]],
+        ['Read at', [time(1_763_884_656_000, 1_763_884_700_000)]],
       ]),
       table(
         ['member', 'version', 'rev', 'extensions', 'recorded', 'schema', 'daemon', 'instances'],
@@ -290,7 +290,7 @@ describe('Discord payloads', () => {
               {
                 "inline": true,
                 "name": "Read at",
-                "value": "2025-11-23 07:57:36Z (<t:1763884656:R>)",
+                "value": "07:57 UTC (<t:1763884656:R>)",
               },
               {
                 "name": "​",

@@ -65,7 +65,7 @@ describe('watch list', () => {
     await probe(HEALTHY);
     const second = await runCommand('watch list');
     expect(second).toContain('Monitoring is on for 1 of 2 clusters');
-    expect(second).toMatch(/prod every 1 min alice 2026-11-23 04:40:15Z none 0/);
+    expect(second).toMatch(/prod every 1 min alice Mon 23 Nov 04:40 UTC none 0/);
     expect(second).toContain('edge off config file never none 0');
     expect(await runCommand('watch list edge')).toContain('Monitoring is off for edge');
     expect(await runCommand('watch off prod')).toContain('● alice turned monitoring off for prod');
@@ -76,7 +76,7 @@ describe('watch list', () => {
     await runCommand('watch on prod');
     for (const observation of [HEALTHY, downgradedAll(), HEALTHY, downgradedAll(), HEALTHY]) await probe(observation);
     const output = await runCommand('watch list');
-    expect(output).toContain('2026-11-23 04:41:15Z none 2 ');
+    expect(output).toContain('Mon 23 Nov 04:41 UTC none 2 ');
     expect(output).not.toContain('LXD is down');
   });
 
@@ -142,7 +142,7 @@ describe('watch mute', () => {
   ])('refuses %s and shows valid examples', async (line, expectedError) => {
     setUp();
     expect(await runCommand(line)).toContain(
-      `${expectedError} Next: /lxd watch mute prod 2h, or 18:00 (UTC), or 2026-11-23T18:00Z`,
+      `${expectedError} Next: /lxd watch mute prod 2h, or 18:00 (UTC), or sat 06:00`,
     );
     expect(await findWatchSetting(world.store, PROD.name)).toMatchObject({ mutedUntil: null, by: null });
   });
@@ -151,9 +151,9 @@ describe('watch mute', () => {
     setUp();
     await runCommand('watch on prod');
     expect(await runCommand('watch mute prod 2h')).toMatch(
-      /alice muted prod until Mon 2026-11-23 06:40Z.*keeps probing/,
+      /alice muted prod until Mon 23 Nov 06:40 UTC.*keeps probing/,
     );
-    expect(await runCommand('watch list')).toMatch(/every 1 min, muted .*alice muted prod until .*06:40Z/);
+    expect(await runCommand('watch list')).toMatch(/every 1 min, muted .*alice muted prod until Mon 23 Nov 06:40 UTC/);
     for (const observation of [HEALTHY, downgradedAll(), downgradedAll(), downgradedAll()]) await probe(observation);
     expect(await world.store.listIncidents({})).toEqual([]);
     expect(await runCommand('watch on prod')).toMatch(/This ends the mute until .* every 1 min alice/);

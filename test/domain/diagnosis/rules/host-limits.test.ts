@@ -169,7 +169,7 @@ describe('locks held by another installation', () => {
 
   test('reports one run once, with the latest expiry time', () => {
     expect(findingTitle(lock('r1', 12), lock('r1', 14), lock('r1', 13))).toContain(
-      'm1, m2 and m3: installation ops2 for run r1 (requested by bob) until 2026-11-23 14:00:00Z',
+      'm1, m2 and m3: installation ops2 for run r1 (requested by bob) until Mon 23 Nov 14:00 UTC',
     );
   });
 
@@ -183,7 +183,7 @@ describe('locks held by another installation', () => {
     expect(requireSingleFinding({ members }, 'held-elsewhere').evidence).toMatchObject([
       {
         member: 'm2',
-        text: expect.stringMatching(/ops2 .* r1 .* bob\) until 2026-11-23 12:00:00Z$/),
+        text: expect.stringMatching(/ops2 .* r1 .* bob\) until Mon 23 Nov 12:00 UTC$/),
       },
     ]);
   });

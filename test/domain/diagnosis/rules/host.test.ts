@@ -59,7 +59,7 @@ describe('host findings', () => {
     const lock = { ...held, until: Date.UTC(2026, 10, 23, 12) };
     expect(summarizeSpecFindings(withFacts({ marker: lock }))).toEqual(['warning held-elsewhere m2']);
     expect(requireSingleFinding(withFacts({ marker: lock }), 'held-elsewhere').title).toMatch(
-      /ops2-bb .* r999zzz .* bob\) until 2026-11-23 12:00:00Z/,
+      /ops2-bb .* r999zzz .* bob\) until Mon 23 Nov 12:00 UTC/,
     );
     expect(listFindingKinds(withFacts({ marker: { ...lock, isOurs: true } }))).toEqual(['in-step']);
     expect(listFindingKinds(withFacts({ marker: { ...lock, isOver: true } }))).toEqual(['in-step']);
