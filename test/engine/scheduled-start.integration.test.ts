@@ -141,7 +141,7 @@ describe('a scheduled run whose approval is no longer valid', () => {
     const [run] = await fixture.restart({ checkApprovals: invalidApprovals }).reviewScheduled();
     expect([run.state, formatRunHeadline(run)]).toEqual([
       'stale',
-      expect.stringMatching(/not started .*approval is no longer valid/),
+      expect.stringMatching(/canceled, .*approval is no longer valid/),
     ]);
   });
 

@@ -73,7 +73,7 @@ describe('a member that cannot be upgraded', () => {
     const run = await fixture.runner.start(RUN);
     expect(run.state).toBe('paused');
     expect(listBuilds(fixture)).toEqual(['5.21.3', '5.21.3', '5.21.2']);
-    expect(formatExplanation(run)).toContain('installed on m1, m2 but not on m3');
+    expect(formatExplanation(run)).toContain('installed on m1 and m2 but not on m3');
     expect(formatExplanation(run)).toContain('/lxd upgrade prod --to 30131');
     const at = fixture.time.clock.nowMs();
     await fixture.store.changeState({ run: RUN, from: ['paused'], to: 'aborted', at, explanation: null, entries: [] });

@@ -70,7 +70,7 @@ export function listStepEvidence({
 }): readonly string[] {
   const values = findValues(note);
   const error = formatMemberError(values);
-  return [...(error === '' ? [] : [`${member} reported${error}`]), ...formatLists(values).map((list) => `${list}.`)];
+  return [...(error === '' ? [] : [`${member} reported${error}.`]), ...formatLists(values).map((list) => `${list}.`)];
 }
 
 /** Says why a member refused a request and how to fix that. The text follows the word "because". */

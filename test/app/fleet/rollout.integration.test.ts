@@ -131,7 +131,7 @@ test('an obstacle that may pass is reported once it has lasted, and so is its en
   const team = await start({ upgradeAfter: 'staging' });
   await upgradeStaging(team);
   await scheduleProd(team, 'in 110m');
-  const card = team.messages.findLast(({ text }) => text.includes('upgrade approved'));
+  const card = team.messages.findLast(({ text }) => text.includes('approved, will upgrade'));
   const listForecasts = (messages) => messages.filter(({ thread }) => thread === card.id);
   setInstanceState(team.sites.staging, 'web1', 'killed');
   expect(listForecasts(await team.watch(14))).toEqual([]);
