@@ -7,13 +7,10 @@ import type { Run } from '../domain/run/run.ts';
 import type { OrderedEntry } from '../domain/timeline/timeline-order.ts';
 import { formatRunExplanation } from '../messages/runs/run.ts';
 import { escapeXml as escape, escapeXmlLines } from './escape-xml.ts';
-import {
-  buildReportImpact,
-  listOpenItems,
-  buildReportSummary,
-  type LabeledValue,
-} from '../messages/report/sections.ts';
-import { buildPostMortem, selectKeyEvents } from '../messages/report/opening.ts';
+import { buildReportImpact, listOpenItems, listReportFacts, type LabeledValue } from '../messages/report/sections.ts';
+import { selectKeyEvents } from '../messages/report/key-events.ts';
+import { buildIncidentSummary, type IncidentSummary } from '../messages/report/summary.ts';
+import { formatReportTitle } from '../messages/report/title.ts';
 import { buildIncidentTables, type ReportTable } from '../messages/report/problems.ts';
 import { PAGE_SCRIPT, PAGE_STYLE, buildContentSecurityPolicy } from './html-page.ts';
 import type { ReportSubject } from '../domain/incident/report-subject.ts';
@@ -29,7 +26,6 @@ import {
   listEntryAnnotations,
   formatReportRunSummary,
   formatStepResult,
-  formatReportTitle,
 } from '../messages/report/common.ts';
 import { isoTime, shortTime } from '../text/time.ts';
 import { REPORT_PAGE, formatChainHeadFooter } from '../messages/report/page.ts';
@@ -37,7 +33,10 @@ import { getPackaging } from '../domain/observation/packaging.ts';
 
 export function renderHtmlReport(subject: ReportSubject): string {
   const title = escape(formatReportTitle(subject));
-  const story = buildPostMortem(subject);
+  const summary = buildIncidentSummary(subject);
+  const facts = renderFacts(listReportFacts(subject));
+  const events = renderSection('events', REPORT_PAGE.keyEvents(), renderKeyEvents(subject));
+  const downtime = renderSection('downtime', REPORT_PAGE.downtime(), renderImpact(subject));
   const openItems = listOpenItems(subject);
   const charts = [renderSvgReport(subject, 'auto', 'embedded'), renderSvgReport(subject, 'auto', 'phone')];
   return [
@@ -54,29 +53,45 @@ export function renderHtmlReport(subject: ReportSubject): string {
     '</head>',
     '<body>',
     `<a class="skip" href="#timeline">${REPORT_PAGE.skip()}</a>`,
-    `<header><h1>${title}</h1>`,
-    `<p>${REPORT_PAGE.generated(renderTime(subject.madeAt), escape(subject.generator))}</p></header>`,
+    `<header><h1>${title}</h1>${summary === null ? '' : `<p>${escape(summary.dateline)}</p>`}</header>`,
     '<main>',
-    '<div class="opening">',
-    ...renderSection('summary', 'Summary', [renderFacts(story.length > 0 ? story : buildReportSummary(subject))]),
-    ...buildIncidentTables(subject).flatMap(renderTable),
+    ...(summary === null ? renderSection('summary', 'Summary', [facts]) : renderSummary(summary)),
     `<figure tabindex="0" role="region" aria-label="${REPORT_PAGE.chart()}">${charts.join('')}</figure>`,
-    ...renderSection('events', REPORT_PAGE.keyEvents(), renderKeyEvents(subject)),
-    '</div>',
+    ...(summary === null ? events : []),
     ...(openItems.length === 0 ? [] : renderSection('left', REPORT_PAGE.openItems(), renderList(openItems))),
+    ...renderFold(
+      REPORT_PAGE.details(),
+      summary === null
+        ? downtime
+        : [
+            ...buildIncidentTables(subject).flatMap(renderTable),
+            ...downtime,
+            ...events,
+            ...renderSection('milestones', REPORT_PAGE.milestones(), [facts]),
+          ],
+    ),
     ...renderFold(REPORT_PAGE.fullLog(), renderTimeline(subject)),
     ...renderFold('Commands run', renderCommands(subject.runs)),
-    ...renderFold(REPORT_PAGE.details(), [
-      story.length > 0 ? renderFacts(buildReportSummary(subject)) : '',
-      ...renderImpact(subject),
-    ]),
     '</main>',
-    `<footer><p>${formatChainHeadFooter(subject, (text) => `<code>${text}</code>`)}</p></footer>`,
+    `<footer><p>${REPORT_PAGE.generated(renderTime(subject.madeAt), escape(subject.generator))}</p>`,
+    `<p>${formatChainHeadFooter(subject, (text) => `<code>${text}</code>`)}</p></footer>`,
     `<script>${PAGE_SCRIPT}</script>`,
     '</body>',
     '</html>',
     '',
   ].join('\n');
+}
+
+function renderSummary({ impact, course, fix, accuracy }: IncidentSummary): readonly string[] {
+  const items = course.map(({ time, text }) => `<li><b>${time}</b> <span>${escape(text)}</span></li>`);
+  return [
+    '<div class="summary">',
+    ...renderSection('impact', REPORT_PAGE.impact(), [`<p>${escape(impact)}</p>`]),
+    ...renderSection('course', REPORT_PAGE.course(), ['<ol>', ...items, '</ol>']),
+    ...renderSection('fix', REPORT_PAGE.fix(), renderList(fix)),
+    `<p><small>${escape(accuracy)}</small></p>`,
+    '</div>',
+  ];
 }
 
 function renderSection(id: string, title: string, lines: readonly string[]): readonly string[] {

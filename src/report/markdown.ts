@@ -1,7 +1,6 @@
 /**
- * Renders a post-incident report as Markdown, with recorded facts filled in and placeholders for the authors to
- * complete. Text from entries and members is escaped. Quoted output and scripts go in code fences that they cannot
- * close.
+ * Renders a report as Markdown. An incident's begins with its summary, and the rest is folded. Text from entries and
+ * members is escaped. Quoted output and scripts go in code fences that they cannot close.
  */
 import type { Run } from '../domain/run/run.ts';
 import type { OrderedEntry } from '../domain/timeline/timeline-order.ts';
@@ -12,10 +11,12 @@ import {
   buildReportResolution,
   buildReportImpact,
   listOpenItems,
-  buildReportSummary,
+  listReportFacts,
   type LabeledValue,
 } from '../messages/report/sections.ts';
-import { buildPostMortem, selectKeyEvents } from '../messages/report/opening.ts';
+import { selectKeyEvents } from '../messages/report/key-events.ts';
+import { buildIncidentSummary, type IncidentSummary } from '../messages/report/summary.ts';
+import { formatReportTitle } from '../messages/report/title.ts';
 import { buildIncidentTables, type ReportTable } from '../messages/report/problems.ts';
 import type { ReportSubject } from '../domain/incident/report-subject.ts';
 import { listExecutedScripts } from './executed-scripts.ts';
@@ -23,34 +24,57 @@ import {
   listEntryAnnotations,
   formatReportRunSummary,
   formatStepResult,
-  formatReportTitle,
   formatTimestamp,
 } from '../messages/report/common.ts';
 import { shortTime } from '../text/time.ts';
 import { REPORT_PAGE, formatChainHeadFooter } from '../messages/report/page.ts';
 import { getPackaging } from '../domain/observation/packaging.ts';
 
-const TO_FILL_IN = `*${REPORT_PAGE.toFillIn()}*`;
-
 export function renderMarkdownReport(subject: ReportSubject): string {
+  const summary = buildIncidentSummary(subject);
+  const body =
+    summary === null
+      ? renderDetails(subject, 'Summary')
+      : [...renderSummary(summary), ...renderFold(renderDetails(subject, REPORT_PAGE.details()))];
+  return [`# ${escape(formatReportTitle(subject))}`, '', ...body].join('\n');
+}
+
+function renderSummary({ dateline, impact, course, fix, accuracy }: IncidentSummary): readonly string[] {
   return [
-    `# ${escape(formatReportTitle(subject))}`,
+    escape(dateline),
     '',
-    REPORT_PAGE.generated(shortTime(subject.madeAt), escape(subject.generator)),
+    ...renderSection(REPORT_PAGE.impact(), [escape(impact)]),
+    ...renderSection(
+      REPORT_PAGE.course(),
+      course.map(({ time, text }) => `- **${time}** ${escape(text)}`),
+    ),
+    ...renderSection(REPORT_PAGE.fix(), renderList(fix)),
+    `*${accuracy}*`,
     '',
-    ...renderSection('Summary', renderSummary(subject)),
-    ...renderSection('Impact', renderImpact(subject)),
+  ];
+}
+
+function renderFold(lines: readonly string[]): readonly string[] {
+  return ['<details>', `<summary>${REPORT_PAGE.foldedPart()}</summary>`, '', ...lines, '</details>', ''];
+}
+
+function renderDetails(subject: ReportSubject, title: string): readonly string[] {
+  const resolution = buildReportResolution(subject);
+  return [
+    ...renderSection(title, renderOverview(subject)),
+    ...renderSection(REPORT_PAGE.downtime(), renderImpact(subject)),
     ...renderSection('Detection', renderList(buildReportDetection(subject))),
     ...renderSection('Timeline', renderTimeline(subject.entries)),
     ...renderSection('Commands run', renderCommands(subject.runs)),
-    ...renderSection('Resolution', [...renderList(buildReportResolution(subject)), '', TO_FILL_IN]),
+    ...(resolution.length === 0 ? [] : renderSection('Resolution', renderList(resolution))),
     ...renderSection('Follow-ups', [
       ...listOpenItems(subject).map((line) => `- [ ] ${escape(line)}`),
       ...REPORT_PAGE.followUps().map((line) => `- [ ] ${line}`),
     ]),
+    REPORT_PAGE.generated(shortTime(subject.madeAt), escape(subject.generator)),
     formatChainHeadFooter(subject, (text) => `\`${text}\``),
     '',
-  ].join('\n');
+  ];
 }
 
 function renderSection(title: string, lines: readonly string[]): readonly string[] {
@@ -61,17 +85,16 @@ function renderList(lines: readonly string[]): readonly string[] {
   return lines.map((line) => `- ${escape(line)}`);
 }
 
-function renderSummary(subject: ReportSubject): readonly string[] {
+function renderOverview(subject: ReportSubject): readonly string[] {
   const renderFact = ([label, value]: LabeledValue): string => `- **${escape(label)}:** ${escape(value)}`;
   const { events, omitted } = selectKeyEvents(subject);
   const lines = events.map(({ at, line }) => `- ${formatTimestamp(at, subject)} ${escape(line)}`);
   const opening = [
-    buildPostMortem(subject).map(renderFact),
     ...buildIncidentTables(subject).map(renderTable),
     lines.length === 0 ? [] : [`**${REPORT_PAGE.keyEvents()}**`, '', ...lines],
     omitted === 0 ? [] : [REPORT_PAGE.omittedEvents(omitted)],
   ].flatMap((block) => (block.length === 0 ? [] : [...block, '']));
-  return [...opening, '**Details**', '', ...buildReportSummary(subject).map(renderFact)];
+  return [...opening, `**${REPORT_PAGE.milestones()}**`, '', ...listReportFacts(subject).map(renderFact)];
 }
 
 function renderTable({ title, columns, rows }: ReportTable): readonly string[] {
@@ -84,7 +107,7 @@ function renderImpact(subject: ReportSubject): readonly string[] {
   const rows = members.map(({ member, out, states }) => `| ${escape(member)} | ${escape(out)} | ${escape(states)} |`);
   const table =
     rows.length === 0 ? [] : ['', `| ${REPORT_PAGE.impactColumns().join(' | ')} |`, '|---|---:|---|', ...rows];
-  return [...renderList(sentences), ...table, '', TO_FILL_IN];
+  return [...renderList(sentences), ...table];
 }
 
 function renderTimeline(entries: readonly OrderedEntry[]): readonly string[] {

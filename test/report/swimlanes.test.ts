@@ -145,7 +145,9 @@ describe('downtime', () => {
       members: ['m1', 'm2'],
     });
     const { sentences, members } = buildReportImpact(subject);
-    expect(sentences.join(' ')).toMatch(/All observed members were down for at least 3 min\..* already begun/);
+    expect(sentences.join(' ')).toMatch(
+      /All observed members were out of service for at least 3 min\..* already begun/,
+    );
     expect(members[1].out).toBe('not observed');
     expect(renderSvgReport(subject)).toContain('at least 3 min');
   });
@@ -164,7 +166,7 @@ describe('downtime', () => {
       stateEntry('m1', 'stopped', 10, 9, 2),
       stateEntry('m1', 'serving', 11, 10, 3),
     ]);
-    expect(buildReportImpact(subject).sentences[0]).toContain('down for at most 2 min');
+    expect(buildReportImpact(subject).sentences[0]).toContain('out of service for at most 2 min');
   });
 
   test('is absent while every member is online or in an unknown state', () => {
@@ -201,7 +203,8 @@ describe('the chart', () => {
     const svg = renderSvgReport(SUBJECT, 'light');
     expect(svg).toMatch(/<path d="[^"]+" class="lt-l-crash-looping"/);
     expect(svg).toContain('url(#lt-g-serving-crash-looping)');
-    expect(svg).toContain('>9 to 11 min</text>');
+    expect(svg).toContain('>about 10 min</text>');
+    expect(svg).toContain('<title>No member online: 9 to 11 min</title>');
     expect(svg.match(/class="lt-whole" opacity="0.4"/g)).toHaveLength(2);
   });
 
@@ -211,8 +214,10 @@ describe('the chart', () => {
   });
 
   test('draws overlapping symbols once and omits the entry text when rendered for a bitmap', () => {
-    const twice = [...NIGHT, anEntry({ sequence: 8, happenedAt: NOW + 60 * MINUTE, text: 'a simultaneous note' })];
-    const bare = renderSvgReport(aSubject(twice, { members: ['m1', 'm2'] }), 'light', 'bare');
+    const notes = [8, 9].map((sequence) =>
+      anEntry({ sequence, happenedAt: NOW + 60 * MINUTE, actor: 'Ada', text: 'a simultaneous note' }),
+    );
+    const bare = renderSvgReport(aSubject([...NIGHT, ...notes], { members: ['m1', 'm2'] }), 'light', 'bare');
     const symbolCount = bare.split('M-5.5 -5.5H5.5V3.5H0L-3 6.5V3.5H-5.5Z').length - 1;
     expect(symbolCount).toBe(2);
     expect(bare).not.toContain('a simultaneous note');

@@ -148,9 +148,17 @@ describe('with arbitrary text', () => {
             .filter((line) => /^#+ /.test(line))
             .slice(1),
         ).toEqual(
-          ['Summary', 'Impact', 'Detection', 'Timeline', 'Commands run', 'Resolution', 'Follow-ups'].map(
-            (name) => `## ${name}`,
-          ),
+          [
+            'Impact',
+            'What happened',
+            'Fix',
+            'Details',
+            'Downtime',
+            'Detection',
+            'Timeline',
+            'Commands run',
+            'Follow-ups',
+          ].map((name) => `## ${name}`),
         );
       }),
     );

@@ -1,7 +1,9 @@
-/** Derives the facts of a report's opening from its entries: the causes and the detection time. */
+/** Derives the facts of a report's summary: the incident's start, its causes and the detection time. */
 import { getFindingTraits } from '../finding/finding-kinds.ts';
 import { isHealthyKind } from '../finding/finding.ts';
+import type { Run } from '../run/run.ts';
 import type { TimelineEntry } from '../timeline/timeline.ts';
+import type { Incident } from './incident.ts';
 import { ONSET_MARGIN_MS, type ReportSubject } from './report-subject.ts';
 import type { DurationRange } from '../time/units.ts';
 
@@ -37,6 +39,20 @@ export function findFirstFault(subject: ReportSubject, openedAt: number): Timeli
     recordedAt >= onset - ONSET_MARGIN_MS &&
     happenedAt <= openedAt;
   return entries.map(({ entry }) => entry).find(isOwn);
+}
+
+/** Returns when the first of the incident's problems was found, or when it was opened if that was earlier. */
+export function findStart(subject: ReportSubject, { opened }: Incident): number {
+  return Math.min(opened.at, subject.problems[0]?.from ?? findFirstFault(subject, opened.at)?.happenedAt ?? Infinity);
+}
+
+/** Lists the members that these runs have removed, as `cluster/member`. */
+export function listRemovedMembers(runs: readonly Run[]): readonly string[] {
+  return runs.flatMap(({ state, strategy, cluster, plan }) =>
+    state === 'succeeded' && strategy === 'remove'
+      ? (plan.operation?.members ?? []).map((name) => `${cluster}/${name}`)
+      : [],
+  );
 }
 
 /** Returns how long the fault went unnoticed, or null if no probe came shortly before the one that found it. */

@@ -1,8 +1,7 @@
 /**
- * Text shared by all report formats: titles, time ranges, entry annotations, run outcomes and incident milestones. The
+ * Text shared by all report formats: time ranges, entry annotations, run outcomes and incident milestones. The
  * functions are pure and return unescaped text, because each format has its own escaping.
  */
-import { assertNever } from '../../domain/common/assert-never.ts';
 import { toDisplayName } from '../../domain/common/person.ts';
 import { isHealthyKind } from '../../domain/finding/finding.ts';
 import { formatDuration, isoTime, shortTime } from '../../text/time.ts';
@@ -15,12 +14,13 @@ import { toVisibleLine } from '../../domain/common/escape-text.ts';
 import { formatStepNote as noteWords } from '../runs/step.ts';
 import { formatEntryNumbers } from '../entries.ts';
 import type { DurationRange } from '../../domain/time/units.ts';
-import { getIncidentTitle, type ReportSubject, type TimeRange } from '../../domain/incident/report-subject.ts';
+import type { ReportSubject, TimeRange } from '../../domain/incident/report-subject.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
 
+/** The stored state `waiting` covers every daemon that runs and serves no requests, such as one without a database. */
 export const STATE_LABELS: Readonly<Record<MemberState, string>> = {
   serving: 'online',
-  waiting: 'waiting',
+  waiting: 'running, not serving',
   'crash-looping': 'crash-looping',
   stopped: 'stopped',
   patched: 'patched',
@@ -109,20 +109,8 @@ function isSameDay(first: number, second: number): boolean {
   return isoTime(first).slice(0, 10) === isoTime(second).slice(0, 10);
 }
 
-export function formatReportTitle(subject: ReportSubject): string {
-  const { kind, name, incident, cluster } = subject;
-  switch (kind) {
-    case 'incident':
-      return `Post-incident report ${name}${incident === null ? '' : ` on ${incident.cluster}: ${toVisibleLine(getIncidentTitle(subject, incident))}`}`;
-    case 'run':
-      return `Report for run ${name}${cluster === null ? '' : ` on ${cluster}`}`;
-    case 'cluster':
-      return `Report for cluster ${name}`;
-    case 'everything':
-      return 'Full timeline report';
-    default:
-      return assertNever(kind);
-  }
+export function formatActor(actor: string): string {
+  return actor === 'lockstep' ? 'Lockstep' : toVisibleLine(toDisplayName(actor));
 }
 
 export function formatReportRange({ entries, range }: ReportSubject): string {
@@ -175,6 +163,10 @@ export function formatReportRunSummary(run: Run): string {
   );
 }
 
+function formatMoment({ at, by }: Attribution): string {
+  return `${shortTime(at)} ${by === 'lockstep' ? 'automatically' : `by ${toVisibleLine(by)}`}`;
+}
+
 /** Returns the milestones of an incident as label and value pairs. */
 export function listIncidentMilestones(incident: Incident): readonly (readonly [label: string, value: string])[] {
   const since = (moment: Attribution | null): string =>
@@ -182,9 +174,9 @@ export function listIncidentMilestones(incident: Incident): readonly (readonly [
       ? incident.state === 'resolved'
         ? 'never'
         : 'not yet'
-      : `${shortTime(moment.at)} by ${toVisibleLine(moment.by)}, ${formatDuration(moment.at - incident.opened.at)} after it was opened`;
+      : `${formatMoment(moment)}, ${formatDuration(moment.at - incident.opened.at)} after it was opened`;
   return [
-    ['Opened', `${shortTime(incident.opened.at)} by ${toVisibleLine(incident.opened.by)}`],
+    ['Opened', formatMoment(incident.opened)],
     ['Acknowledged', since(incident.acknowledged)],
     ['Mitigated', since(incident.mitigated)],
     ['Resolved', since(incident.resolved)],

@@ -1,17 +1,17 @@
 /** The report's tables of problems and of instance downtime. The caller escapes the text. */
 import { groupBy } from '../../domain/common/group-by.ts';
 import { toVisibleLine } from '../../domain/common/escape-text.ts';
+import { truncate } from '../../domain/common/truncate.ts';
 import { toInstanceLabel } from '../../domain/cluster/instances.ts';
 import { listDowntimes, type InstanceDowntime } from '../../domain/incident/instance-downtime.ts';
 import { measureRow, type ProblemRow } from '../../domain/incident/problem-rows.ts';
 import type { ReportSubject } from '../../domain/incident/report-subject.ts';
-import { IMPACT_GROUPS, toInstanceGroup } from '../../domain/cluster/impact.ts';
-import { MINUTE_MS } from '../../domain/time/units.ts';
+import { IMPACT_GROUPS } from '../../domain/cluster/impact.ts';
+import { MINUTE_MS, type DurationRange } from '../../domain/time/units.ts';
 import { capitalize, listTruncated, plural, quoteOutput } from '../../text/grammar.ts';
 import { formatDuration } from '../../text/time.ts';
-import { runNoun } from '../cards/values.ts';
+import { formatRunAction } from '../cards/values.ts';
 import { formatPastCondition } from '../impact.ts';
-import { formatInstanceNames } from '../../text/instance-names.ts';
 import { END_REASONS } from '../probe-changes.ts';
 import { formatDurationRange, formatTimestamp } from './common.ts';
 
@@ -32,7 +32,8 @@ export function buildIncidentTables(subject: ReportSubject): readonly ReportTabl
     formatRowDuration(row, subject),
     formatRowEnd(row, subject),
   ]);
-  const instances = groupDowntimes(subject).map((group) => [
+  const downtimes = listDowntimes(subject.record.instances, subject.knownUntil);
+  const instances = groupDowntimes(downtimes, formatDowntime).map((group) => [
     group.map(({ name }) => toVisibleLine(toInstanceLabel(name))).join(', '),
     capitalize(formatPastCondition(group[0].condition, group.length)),
     formatDowntime(group[0]),
@@ -41,6 +42,13 @@ export function buildIncidentTables(subject: ReportSubject): readonly ReportTabl
     { id: 'problems', title: 'Problems', columns: ['Problem', 'Start', 'End', 'Duration', 'Ended by'], rows: problems },
     { id: 'instances', title: 'Instances', columns: ['Instance', 'Effect', 'Duration'], rows: instances },
   ].filter(({ rows }) => rows.length > 0);
+}
+
+const MAX_TITLE_LENGTH = 90;
+
+/** Lockstep 0.6.0 and earlier stored long titles, with their details after a colon. */
+export function shortenTitle(title: string): string {
+  return truncate(toVisibleLine(title).replace(/(?<=.)[:;] .*|\.$/, ''), MAX_TITLE_LENGTH);
 }
 
 export function formatRowTitle({ title, members, sharesTitle }: ProblemRow): string {
@@ -66,37 +74,34 @@ function formatRowDuration(row: ProblemRow, { knownUntil }: ReportSubject): stri
 
 function formatRowEnd({ end, run }: ProblemRow, { incident }: ReportSubject): string {
   if (end === null) return incident?.resolved == null ? 'Still open' : 'Still open when the incident was resolved';
-  if (run !== null) return `The ${runNoun(run)} (run ${run.id})`;
+  if (run !== null) return `${capitalize(formatRunAction(run, 'ongoing'))} (run ${run.id})`;
   if (end.reason === 'cleared') return 'Went away, or was fixed outside Lockstep';
   if (end.reason === 'eased') return 'Eased to a warning';
   return end.reason === 'accepted' ? 'Accepted by an operator' : capitalize(END_REASONS[end.reason]);
 }
 
 /** There is no lower bound for an instance that may have kept running. */
-function formatDowntime({ condition, duration }: InstanceDowntime): string {
-  const isBounded = condition === 'unknown' && duration.most !== Infinity;
-  return formatDurationRange(isBounded ? { ...duration, least: 0 } : duration);
+export function getPossibleDowntime({ condition, duration }: InstanceDowntime): DurationRange {
+  return condition === 'unknown' && duration.most !== Infinity ? { ...duration, least: 0 } : duration;
+}
+
+/** A second lower bound for a member's outage would read as another fact. */
+function formatDowntime(downtime: InstanceDowntime): string {
+  const duration = getPossibleDowntime(downtime);
+  const isMembersTime = downtime.condition === 'unmanaged' && duration.most === Infinity;
+  return isMembersTime ? 'While the member was out of service' : formatDurationRange(duration);
 }
 
 type Group = readonly [InstanceDowntime, ...InstanceDowntime[]];
 
-/** Groups the instances with the same fate, worst and longest first. */
-function groupDowntimes({ record, knownUntil }: ReportSubject): readonly Group[] {
+/** Groups the instances with the same condition and the same text for its length, worst and longest first. */
+export function groupDowntimes(
+  downtimes: readonly InstanceDowntime[],
+  formatLength: (downtime: InstanceDowntime) => string,
+): readonly Group[] {
   const rank = ({ condition }: InstanceDowntime): number => IMPACT_GROUPS.indexOf(condition);
-  const byName = listDowntimes(record.instances, knownUntil).toSorted((a, b) => (a.name < b.name ? -1 : 1));
-  return groupBy(byName, (downtime) => `${downtime.condition} ${formatDowntime(downtime)}`)
+  const byName = downtimes.toSorted((a, b) => (a.name < b.name ? -1 : 1));
+  return groupBy(byName, (downtime) => `${downtime.condition} ${formatLength(downtime)}`)
     .flatMap(([first, ...others]): readonly Group[] => (first === undefined ? [] : [[first, ...others]]))
     .toSorted(([a], [b]) => rank(a) - rank(b) || b.duration.least - a.duration.least);
-}
-
-const MAX_CLAUSES = 3;
-
-/** Returns clauses such as `db2 and web2 were down for 2 h 1 min to 2 h 3 min`. */
-export function listDowntimeClauses(subject: ReportSubject): readonly string[] {
-  const groups = groupDowntimes(subject);
-  const clauses = groups.slice(0, MAX_CLAUSES).map((group) => {
-    const names = formatInstanceNames(toInstanceGroup(group.map(({ name }) => toInstanceLabel(name))));
-    return `${names} ${formatPastCondition(group[0].condition, group.length)} for ${formatDowntime(group[0])}`;
-  });
-  return groups.length > MAX_CLAUSES ? [...clauses, 'the table lists more instances'] : clauses;
 }

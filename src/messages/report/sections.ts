@@ -1,11 +1,12 @@
 /**
- * Builds the report sections other than the timeline: summary, impact, detection, resolution and open items. The
+ * Builds the exact parts of a report other than the timeline: facts, downtime, detection, resolution and open items. The
  * functions are pure and return plain text that the caller must escape.
  */
 import { formatDuration, shortTime } from '../../text/time.ts';
 import { toVisibleLine } from '../../domain/common/escape-text.ts';
 import { formatPlan } from '../plans/index.ts';
-import { findFirstFault } from '../../domain/incident/post-mortem.ts';
+import type { Incident } from '../../domain/incident/incident.ts';
+import { findFirstFault, getDetectionTime, listRemovedMembers } from '../../domain/incident/post-mortem.ts';
 import {
   isDowntime,
   measureGaps,
@@ -29,7 +30,7 @@ import { formatExcludedFollowUp } from '../../procedures/shared/effect-messages.
 
 export type LabeledValue = readonly [label: string, value: string];
 
-export function buildReportSummary(subject: ReportSubject): readonly LabeledValue[] {
+export function listReportFacts(subject: ReportSubject): readonly LabeledValue[] {
   const { incident, cluster, runs } = subject;
   const first: readonly LabeledValue[] =
     incident === null
@@ -40,12 +41,30 @@ export function buildReportSummary(subject: ReportSubject): readonly LabeledValu
           ['State', incident.state],
           ['Lead', incident.lead === null ? 'unassigned' : toVisibleLine(incident.lead)],
           ...listIncidentMilestones(incident),
+          ...listResponseTimes(subject, incident),
           ...(incident.summary === null ? [] : [['Resolution summary', toVisibleLine(incident.summary)] as const]),
         ];
   return [
     ...first,
     ['Timeline', formatReportRange(subject)],
     ...runs.map((run): LabeledValue => [`Run ${run.id}`, `${run.strategy}: ${formatReportRunSummary(run)}`]),
+  ];
+}
+
+function listResponseTimes(
+  subject: ReportSubject,
+  { opened, mitigated, resolved, reopens }: Incident,
+): readonly LabeledValue[] {
+  const fault = findFirstFault(subject, opened.at);
+  const detection = fault === undefined ? null : getDetectionTime(subject, fault);
+  const unknown = fault === undefined ? 'no finding preceded the incident' : 'the cluster was not monitored beforehand';
+  const start = fault === undefined ? 'opening' : 'detection';
+  const end = mitigated ?? resolved;
+  const took = formatDuration((end?.at ?? subject.madeAt) - Math.min(fault?.recordedAt ?? opened.at, opened.at));
+  const until = `${reopens === 0 ? '' : 'the last '}${mitigated === null ? 'resolution' : 'mitigation'}`;
+  return [
+    ['Time to detect', detection === null ? `unknown, because ${unknown}` : formatDurationRange(detection)],
+    ['Time to repair', end === null ? `not finished ${took} after ${start}` : `${took}, from ${start} to ${until}`],
   ];
 }
 
@@ -65,16 +84,18 @@ export function buildReportImpact(subject: ReportSubject): Impact {
   );
   const unrelated = lanes
     .filter(({ segments }) => segments.some(({ isUnrelated }) => isUnrelated))
-    .map(({ member }) => `${member} was already down or unreachable before this incident, which is not counted.`);
-  const down = wasUnreachable ? 'down or unreachable' : 'down';
+    .map(
+      ({ member }) => `${member} was already out of service or unreachable before this incident, which is not counted.`,
+    );
+  const out = wasUnreachable ? 'out of service or unreachable' : 'out of service';
   const sentences =
     outages.length === 0
       ? ['No member downtime was observed.']
       : [
-          `At least one member was ${down} for ${formatTotal(outages)}.`,
+          `At least one member was ${out} for ${formatTotal(outages)}.`,
           totalOutages.length === 0
-            ? 'No probe found all members down at the same time.'
-            : `All observed members were ${down} for ${formatTotal(totalOutages)}.${wasUnreachable ? '' : ' The cluster could not be managed during that time.'}`,
+            ? 'No probe found all members out of service at the same time.'
+            : `All observed members were ${out} for ${formatTotal(totalOutages)}.${wasUnreachable ? '' : ' The cluster could not be managed during that time.'}`,
         ];
   const instanceImpact = subject.runs
     .filter(({ startedAt }) => startedAt !== null)
@@ -88,7 +109,7 @@ export function buildReportImpact(subject: ReportSubject): Impact {
         : formatDurationRange(getMemberDowntime(lane, subject.gaps)),
       states: lane.segments
         .map(({ state, from }) => `${STATE_LABELS[state]} ${formatTimestamp(from, subject)}`)
-        .join(', '),
+        .join(' → '),
     })),
   };
 }
@@ -147,15 +168,13 @@ export function listOpenItems(subject: ReportSubject): readonly string[] {
       ? [toVisibleLine(formatExcludedFollowUp(plan.givenUp))]
       : [],
   );
-  const removed = runs.flatMap(({ state, strategy, cluster, plan }) =>
-    state === 'succeeded' && strategy === 'remove'
-      ? (plan.operation?.members ?? []).map((name) => `${cluster}/${name}`)
-      : [],
-  );
+  const removed = listRemovedMembers(runs);
   const membersDown = buildSwimlanes(subject).flatMap((lane) => {
     if (removed.includes(`${lane.cluster ?? ''}/${lane.member}`)) return [];
     const last = lane.segments.at(-1);
-    return last === undefined || last.state === 'serving' ? [] : [`${lane.member} was last seen ${last.state}.`];
+    return last === undefined || last.state === 'serving'
+      ? []
+      : [`${lane.member} was last seen ${STATE_LABELS[last.state]}.`];
   });
   return [
     ...(incident !== null && incident.state !== 'resolved'

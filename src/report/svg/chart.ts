@@ -1,7 +1,7 @@
 /**
  * Renders a timeline as an SVG chart with one swimlane per member. Rows for the incident, each problem, other findings,
  * runs, approvals, notes and outages are above the lanes; the UTC time axis and the legend are below. The SVG has no scripts or external
- * resources, and includes every entry with its text as a tooltip.
+ * resources. As a file of its own, it includes every entry with its text as a tooltip.
  */
 import {
   buildSwimlanes,
@@ -12,12 +12,10 @@ import {
 } from '../../domain/incident/swimlanes.ts';
 import type { ReportSubject, TimeRange } from '../../domain/incident/report-subject.ts';
 import { CHART_MESSAGES } from '../../messages/report/page.ts';
-import {
-  formatDurationRange,
-  formatReportRange,
-  formatReportTitle,
-  getDisplayKind,
-} from '../../messages/report/common.ts';
+import { formatDurationRange, formatReportRange } from '../../messages/report/common.ts';
+import { formatRoundedRange } from '../../messages/report/rounding.ts';
+import { formatReportTitle } from '../../messages/report/title.ts';
+import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
 import { escapeXml } from '../escape-xml.ts';
 import {
   computeTicks,
@@ -35,16 +33,9 @@ import {
 } from './frame.ts';
 import { renderGradientDefinitions, renderLaneBars } from './lane-bars.ts';
 import { renderLegend } from './legend.ts';
-import { renderRasterMarks, renderMark, getChartRow, getShape, type ChartRow } from './marks.ts';
+import { renderRasterMarks, renderMark, getSymbol, type ChartRow } from './marks.ts';
 import { buildStyleSheet, type Theme } from './palette.ts';
-import {
-  buildProblemLanes,
-  findProblemLane,
-  PROBLEM_BAR_HEIGHT,
-  PROBLEM_LANE_HEIGHT,
-  renderProblemLane,
-  type ProblemLane,
-} from './problem-lanes.ts';
+import { buildProblemLanes, PROBLEM_LANE_HEIGHT, renderProblemLane, type ProblemLane } from './problem-lanes.ts';
 import { renderMilestoneLabels, renderRunBars } from './runs-row.ts';
 
 /** The maximum number of swimlanes. A chart with more members would be unreadable. */
@@ -56,10 +47,11 @@ const ROWS: Readonly<Record<Exclude<ChartRow, 'member'>, { readonly label: strin
   run: { label: 'runs', height: 26 },
   approval: { label: 'approvals', height: 22 },
   note: { label: 'notes', height: 22 },
+  log: { label: 'log', height: 16 },
 };
 
 /**
- * `bare` omits the entry tooltips and is meant for rasterizing. `embedded` omits the chart title, because the
+ * Only `whole` has the row `log`. `bare` omits the entry tooltips and is meant for rasterizing. `embedded` omits the chart title, because the
  * surrounding page has its own. `phone` is a narrow chart without either. It must follow an `embedded` one, whose
  * styles and gradients it uses.
  */
@@ -79,13 +71,14 @@ export function renderSvgReport(subject: ReportSubject, theme: Theme = 'auto', d
   const left = all.length - lanes.length;
   const key = renderLegend({
     lanes,
-    entries: subject.entries.filter(({ entry }) => findProblemLane(problems.lanes, entry) === -1),
+    symbols: subject.entries.map(({ entry }) => getSymbol(entry, subject)),
     y: rows.bottom + 58,
     right: Math.max(PHONE_WIDTH + 12, width - RIGHT),
   });
   const height = key.bottom + 14;
   const above = detail === 'embedded' ? TITLE_HEIGHT : 0;
   const more = `${formatOlderEntriesNotice(subject, plotRange)}${left > 0 ? CHART_MESSAGES.notDrawn(left) : ''}${CHART_MESSAGES.moreProblems(problems.omitted)}`;
+  const period = detail === 'embedded' ? '' : `${formatReportRange(subject)} `;
   const body = [...renderGrid(frame, rows), ...rows.parts, key.text, '</svg>\n'];
   if (detail === 'phone') {
     const box = `0 ${TOP - 6} ${width} ${height - TOP}`;
@@ -102,7 +95,7 @@ export function renderSvgReport(subject: ReportSubject, theme: Theme = 'auto', d
     above > 0
       ? ''
       : `<text x="20" y="30" class="lt-head lt-ink">${escapeXml(truncateToWidth(formatReportTitle(subject), WIDTH - 60, 18))}</text>`,
-    `<text x="20" y="50" class="lt-faint">${escapeXml(`${formatReportRange(subject)} Times are UTC.${more}`)}</text>`,
+    `<text x="20" y="50" class="lt-faint">${escapeXml(`${period}Times are UTC.${more}`)}</text>`,
     ...body,
   ].join('\n');
 }
@@ -135,20 +128,21 @@ function renderRows(
   const outages = listVisibleOutages(subject, frame);
   let y = TOP;
   const laneKey = new Set(lanes.map(({ cluster, member }) => `${cluster ?? ''}/${member}`));
-  const keyOf = (entry: ReportSubject['entries'][number]['entry']): string => {
-    const problem = findProblemLane(problems, entry);
-    if (problem !== -1) return `problem ${problem}`;
+  const keyOf = (entry: TimelineEntry, row: ChartRow): string => {
+    if (row !== 'member') return row;
     const lane = `${entry.cluster ?? ''}/${entry.member ?? ''}`;
-    const row = getChartRow(entry, laneKey.has(lane));
-    return row === 'member' ? lane : row;
+    return laneKey.has(lane) ? lane : 'run';
   };
-  const used = new Set<string>(subject.entries.map(({ entry }) => keyOf(entry)));
+  const drawn = subject.entries.flatMap(({ entry }) => {
+    const { shape, row } = getSymbol(entry, subject);
+    return row === 'log' && detail !== 'whole' ? [] : { entry, shape, key: keyOf(entry, row) };
+  });
+  const used = new Set(drawn.map(({ key }) => key));
   for (const [row, { label, height }] of Object.entries(ROWS)) {
     for (const [index, lane] of row === 'finding' ? problems.entries() : []) {
       if (index === 0) parts.push(renderRowLabel(frame, 'problems', y + PROBLEM_LANE_HEIGHT / 2, 'lt-faint'));
       parts.push(renderProblemLane(lane, subject, frame, y));
       y += PROBLEM_LANE_HEIGHT;
-      middle.set(`problem ${index}`, { y: y - 2 - PROBLEM_BAR_HEIGHT / 2, height: PROBLEM_BAR_HEIGHT });
     }
     if (!used.has(row) && (row !== 'run' || subject.runs.length === 0)) continue;
     middle.set(row, { y: y + height / 2, height });
@@ -174,11 +168,9 @@ function renderRows(
     y += laneHeight + gap;
   }
   const shades = outages.map(({ from, to }) => renderShade(frame.x(from), frame.x(to), lanesTop - 4, y - gap + 4));
-  const placed = subject.entries.map((each) => {
-    const key = keyOf(each.entry);
+  const placed = drawn.map(({ entry, shape, key }) => {
     const place = middle.get(key) ?? { y: TOP, height: 20 };
-    const shape = key.startsWith('problem ') ? 'edge' : getShape(getDisplayKind(each.entry));
-    return { ...each, shape, place: { x: frame.x(each.entry.happenedAt), ...place, isLane: laneKey.has(key) } };
+    return { entry, shape, place: { x: frame.x(entry.happenedAt), ...place, isLane: laneKey.has(key) } };
   });
   const marks = detail === 'bare' || detail === 'phone' ? renderRasterMarks(placed) : placed.map(renderMark);
   const incident = middle.get('incident');
@@ -208,8 +200,8 @@ function renderOutageRow(outages: readonly Outage[], { gaps }: ReportSubject, fr
   return outages
     .map((outage) => {
       const { from, until, earliest, to, whole } = outage;
-      const duration = formatDurationRange(getOutageDuration([outage], gaps));
-      const title = `<title>${whole ? CHART_MESSAGES.totalOutage() : CHART_MESSAGES.partialOutage()}: ${duration}</title>`;
+      const duration = getOutageDuration([outage], gaps);
+      const title = `<title>${whole ? CHART_MESSAGES.totalOutage() : CHART_MESSAGES.partialOutage()}: ${formatDurationRange(duration)}</title>`;
       const attributes = whole
         ? `y="${y}" height="18" rx="2" class="lt-whole"`
         : `y="${y + 6}" height="6" class="lt-bad"`;
@@ -218,7 +210,7 @@ function renderOutageRow(outages: readonly Outage[], { gaps }: ReportSubject, fr
         .map(({ x, width }) => `<rect x="${x}" width="${width}" ${attributes} opacity="0.4"/>`);
       const certain = toPixelRange(frame, from, until);
       const bar = `<rect x="${certain.x}" width="${Math.max(0.8, certain.width)}" ${attributes}/>`;
-      return `<g>${title}${uncertain.join('')}${bar}${whole ? renderOutageLabel(duration, certain, y) : ''}</g>`;
+      return `<g>${title}${uncertain.join('')}${bar}${whole ? renderOutageLabel(formatRoundedRange(duration), certain, y) : ''}</g>`;
     })
     .join('');
 }
@@ -232,8 +224,8 @@ function toPixelRange({ x }: Frame, from: number, to: number): PixelRange {
   return { x: x(from), width: round(x(to) - x(from)) };
 }
 
-function renderOutageLabel(duration: string, { x, width }: PixelRange, y: number): string {
-  const caption = [CHART_MESSAGES.totalOutageFor(duration), duration].find(
+function renderOutageLabel(duration: string | null, { x, width }: PixelRange, y: number): string {
+  const caption = [CHART_MESSAGES.totalOutageFor(duration), ...(duration === null ? [] : [duration])].find(
     (text) => estimateTextWidth(text, 11) + 8 < width,
   );
   if (caption === undefined) return '';

@@ -1,10 +1,9 @@
 /** Draws the legend for the colors, patterns, letters and shapes that appear in the chart. */
-import type { OrderedEntry } from '../../domain/timeline/timeline-order.ts';
 import { MEMBER_STATES, type MemberState } from '../../domain/cluster/member-state.ts';
 import type { Swimlane } from '../../domain/incident/swimlanes.ts';
-import { getDisplayKind, STATE_LABELS } from '../../messages/report/common.ts';
+import { STATE_LABELS } from '../../messages/report/common.ts';
 import { round, estimateTextWidth } from './frame.ts';
-import { listLegendSymbols } from './marks.ts';
+import { listLegendSymbols, type MarkSymbol } from './marks.ts';
 import { renderHatch } from './hatch.ts';
 import { STATE_LETTER } from './palette.ts';
 import { renderShape } from './shapes.ts';
@@ -17,12 +16,12 @@ export interface Legend {
 
 interface LegendInput {
   readonly lanes: readonly Swimlane[];
-  readonly entries: readonly OrderedEntry[];
+  readonly symbols: readonly MarkSymbol[];
   readonly y: number;
   readonly right: number;
 }
 
-export function renderLegend({ lanes, entries, y, right }: LegendInput): Legend {
+export function renderLegend({ lanes, symbols, y, right }: LegendInput): Legend {
   const usedStates = new Set(lanes.flatMap(({ segments }) => segments.map(({ state }) => state)));
   const states = MEMBER_STATES.filter((state) => usedStates.has(state));
   const items = [
@@ -31,7 +30,7 @@ export function renderLegend({ lanes, entries, y, right }: LegendInput): Legend 
       sign: (x: number, at: number) => renderSwatch(state, x, at),
     })),
     ...buildTransitionItem(lanes),
-    ...listLegendSymbols(new Set(entries.map(({ entry }) => getDisplayKind(entry)))).map(({ shape, label }) => ({
+    ...listLegendSymbols(symbols).map(({ shape, label }) => ({
       label: label,
       sign: (x: number, at: number) => renderShape(shape, { x: x + 11, y: at, height: 16 }),
     })),

@@ -1,96 +1,71 @@
 /**
- * Draws each timeline entry as a mark in its row, with the entry's text as a tooltip. Entry kinds differ in shape as
- * well as in color.
+ * Draws a timeline entry as a mark in its row, with the entry's text as a tooltip. Only the entries that tell the story
+ * have a symbol. The others are ticks in the row `log`.
  */
-import type { TimelineEntry, TimelineKind } from '../../domain/timeline/timeline.ts';
-import { escapeXml } from '../escape-xml.ts';
-import { getKindGroup, formatReportEntryText } from '../../messages/report/common.ts';
-import { renderShape, type MarkPosition, type Shape } from './shapes.ts';
-import { isoTime } from '../../text/time.ts';
+import { isHealthyKind } from '../../domain/finding/finding.ts';
+import type { ReportSubject } from '../../domain/incident/report-subject.ts';
+import { MINUTE_MS } from '../../domain/time/units.ts';
+import { isByLockstep, type TimelineEntry, type TimelineKind } from '../../domain/timeline/timeline.ts';
+import { formatReportEntryText } from '../../messages/report/common.ts';
 import { CHART_MESSAGES } from '../../messages/report/page.ts';
+import { isoTime } from '../../text/time.ts';
+import { escapeXml } from '../escape-xml.ts';
+import { renderShape, type MarkPosition, type Shape } from './shapes.ts';
 
-export type ChartRow = 'incident' | 'finding' | 'run' | 'approval' | 'note' | 'member';
+export type ChartRow = 'incident' | 'finding' | 'run' | 'approval' | 'note' | 'log' | 'member';
 
-/** Returns the chart row for an entry. `hasLane` is true if the entry's member has a swimlane. */
-export function getChartRow(entry: TimelineEntry, hasLane: boolean): ChartRow {
-  // A monitoring alert has the same timestamp as its finding and would hide that mark in the findings row.
-  if (entry.kind === 'watch-said') return 'note';
-  const group = getKindGroup(entry.kind);
-  if (group === 'step' || group === 'member') return hasLane ? 'member' : 'run';
-  return group === 'other' ? 'finding' : group;
-}
-
-interface MarkSymbol {
+export interface MarkSymbol {
   readonly shape: Shape;
-  /**
-   * The legend label, shared by all entry kinds with this shape. Null if the swimlane or a nearby label already
-   * explains the mark.
-   */
+  readonly row: ChartRow;
+  /** The legend's label, shared by all entry kinds with this shape. Null if the row's label explains the mark. */
   readonly label: string | null;
 }
 
-const FAILURE: MarkSymbol = { shape: 'cross', label: CHART_MESSAGES.ended() };
-const SUCCESS: MarkSymbol = { shape: 'check', label: 'approved, verified' };
-const FLAG: MarkSymbol = { shape: 'flag', label: 'incident' };
-const STEP: MarkSymbol = { shape: 'tick', label: 'step' };
-const START: MarkSymbol = { shape: 'play', label: CHART_MESSAGES.started() };
+const TICK: MarkSymbol = { shape: 'tick', row: 'log', label: null };
+const FLAG: MarkSymbol = { shape: 'flag', row: 'incident', label: null };
+const REFUSAL: MarkSymbol = { shape: 'cross', row: 'approval', label: CHART_MESSAGES.failed() };
+const FAILURE: MarkSymbol = { ...REFUSAL, row: 'run' };
 
-const SYMBOLS: Readonly<Record<TimelineKind, MarkSymbol>> = {
+const SYMBOLS: Readonly<Partial<Record<TimelineKind, MarkSymbol>>> = {
   'incident-opened': FLAG,
   'incident-acknowledged': FLAG,
   'incident-mitigated': FLAG,
   'incident-resolved': FLAG,
   'incident-reopened': FLAG,
-  'incident-lead': FLAG,
-  'incident-worsened': FLAG,
-  'incident-deescalated': FLAG,
-  'finding-appeared': { shape: 'up', label: 'finding appeared' },
-  'finding-cleared': { shape: 'down', label: 'finding cleared' },
-  'watch-said': { shape: 'eye', label: CHART_MESSAGES.monitoringAlert() },
-  'not-seen': { shape: 'gap', label: CHART_MESSAGES.monitoringGap() },
-  'status-read': { shape: 'dot', label: 'status checked' },
-  'lockstep-started': { shape: 'power', label: 'Lockstep started' },
-  'plan-drafted': { shape: 'ring', label: 'plan created' },
-  'run-started': START,
-  'run-resumed': START,
-  'run-paused': { shape: 'pause', label: 'paused' },
-  'run-ended': { shape: 'stop', label: 'run ended' },
-  'approval-asked': { shape: 'diamond', label: 'approval requested' },
-  'approval-given': SUCCESS,
-  verified: SUCCESS,
-  'approval-refused': FAILURE,
-  rejected: FAILURE,
-  expired: FAILURE,
-  'run-stale': FAILURE,
+  'finding-appeared': { shape: 'up', row: 'finding', label: 'finding appeared' },
+  'finding-cleared': { shape: 'down', row: 'finding', label: 'finding cleared' },
+  'not-seen': { shape: 'gap', row: 'finding', label: CHART_MESSAGES.monitoringGap() },
+  'approval-given': { shape: 'check', row: 'approval', label: 'approved' },
+  rejected: REFUSAL,
+  expired: REFUSAL,
   'verify-failed': FAILURE,
-  'abort-asked': FAILURE,
-  'plan-refused': FAILURE,
-  'step-failed': FAILURE,
-  'step-unknown': { shape: 'query', label: 'outcome unknown' },
-  note: { shape: 'bubble', label: 'note' },
-  'revision-changed': { shape: 'arrow', label: 'revision changed' },
-  'step-started': STEP,
-  'step-done': STEP,
-  'member-state': { shape: 'edge', label: null },
+  'step-failed': { ...FAILURE, row: 'member' },
+  'run-paused': { shape: 'pause', row: 'run', label: 'paused' },
+  note: { shape: 'bubble', row: 'note', label: 'note' },
+  'revision-changed': { shape: 'arrow', row: 'member', label: 'revision changed' },
 };
 
-/** Returns the symbol for an entry kind. Unknown kinds, written by another Lockstep version, get an unlabeled tick. */
-function getSymbol(kind: TimelineKind): MarkSymbol {
-  const symbols: Readonly<Partial<Record<string, MarkSymbol>>> = SYMBOLS;
-  return symbols[kind] ?? { shape: 'tick', label: null };
+export function getSymbol(entry: TimelineEntry, subject: ReportSubject): MarkSymbol {
+  return isToldElsewhere(entry, subject) ? TICK : (SYMBOLS[entry.kind] ?? TICK);
 }
 
-export function getShape(kind: TimelineKind): Shape {
-  return getSymbol(kind).shape;
+/** Whether a lane, a bar or a neighboring flag already shows what the entry says. */
+function isToldElsewhere(entry: TimelineEntry, { incident, problems }: ReportSubject): boolean {
+  const { kind, finding, happenedAt } = entry;
+  if (kind === 'note') return isByLockstep(entry);
+  if (kind === 'incident-mitigated') return (incident?.resolved?.at ?? Infinity) - happenedAt < MINUTE_MS;
+  if (kind !== 'finding-appeared' && kind !== 'finding-cleared') return false;
+  return isHealthyKind(finding) || problems.some((row) => incident !== null || row.kind === finding);
 }
 
-/** Lists the distinct legend symbols for the given entry kinds, in the order of `SYMBOLS`. */
+/** Lists each of these symbols that has a label once, in the order of `SYMBOLS`. */
 export function listLegendSymbols(
-  kinds: ReadonlySet<string>,
+  used: readonly MarkSymbol[],
 ): readonly { readonly shape: Shape; readonly label: string }[] {
+  const shapes = new Set(used.map(({ shape }) => shape));
   const found = new Map<Shape, string>();
-  for (const [kind, { shape, label }] of Object.entries(SYMBOLS)) {
-    if (label !== null && kinds.has(kind)) found.set(shape, label);
+  for (const { shape, label } of Object.values(SYMBOLS)) {
+    if (label !== null && shapes.has(shape)) found.set(shape, label);
   }
   return [...found].map(([shape, label]) => ({ shape, label }));
 }

@@ -92,11 +92,10 @@ export function buildStyleSheet(theme: Theme): string {
 function buildRules(palette: Palette): string {
   const { page, ink, faint, grid, lane, some, whole, wholeInk, good, bad, person, run, runInk, states } = palette;
   const fills = { page, ink, faint, lane, some, whole, good, bad, person, run };
-  const strokes = { grid, ink, faint, good, bad, person, page };
+  const strokes = { grid, ink, faint, good, bad, page };
   return [
     ...Object.entries(fills).map(([name, color]) => `.lt .lt-${name}{fill:${color}}`),
     ...Object.entries(strokes).map(([name, color]) => `.lt .lt-s-${name}{stroke:${color};fill:none}`),
-    `.lt .lt-eye{fill:${page};stroke:${ink}}`,
     `.lt .lt-whole-ink{fill:${wholeInk}}.lt .lt-run-ink{fill:${runInk}}`,
     ...MEMBER_STATES.map((state) => {
       const colors = states[state];
@@ -108,7 +107,7 @@ function buildRules(palette: Palette): string {
 /** The one-character label of each state, used when a bar is too narrow for the full label. */
 export const STATE_LETTER: Readonly<Record<MemberState, string>> = {
   serving: 'O',
-  waiting: 'W',
+  waiting: 'N',
   'crash-looping': 'C',
   stopped: 'X',
   patched: 'P',

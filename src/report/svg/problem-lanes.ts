@@ -1,14 +1,13 @@
 /** Draws one lane for each problem: its title, and below that a bar from its start to its end. */
 import type { ProblemRow } from '../../domain/incident/problem-rows.ts';
-import { listWorstProblems, type ReportSubject } from '../../domain/incident/report-subject.ts';
-import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
-import { groupBy } from '../../domain/common/group-by.ts';
-import { formatRowTitle } from '../../messages/report/problems.ts';
+import { listProblemSeries } from '../../domain/incident/problem-series.ts';
+import type { ReportSubject } from '../../domain/incident/report-subject.ts';
+import { formatRowTitle, shortenTitle } from '../../messages/report/problems.ts';
 import { escapeXml } from '../escape-xml.ts';
 import { estimateTextWidth, RIGHT, round, truncateToWidth, type Frame } from './frame.ts';
 
 export const PROBLEM_LANE_HEIGHT = 26;
-export const PROBLEM_BAR_HEIGHT = 8;
+const PROBLEM_BAR_HEIGHT = 8;
 const MAX_PROBLEM_LANES = 10;
 
 /** A problem that returns keeps its lane. */
@@ -22,21 +21,12 @@ export function buildProblemLanes(subject: ReportSubject): {
   readonly lanes: readonly ProblemLane[];
   readonly omitted: number;
 } {
-  const groups = groupBy(listWorstProblems(subject), ({ title, members }) => `${members.join()} ${title}`);
-  const getStart = ({ rows }: ProblemLane): number => rows.reduce((first, { from }) => Math.min(first, from), Infinity);
-  const lanes = groups
+  const series = listProblemSeries(subject);
+  const lanes = series
     .slice(0, MAX_PROBLEM_LANES)
-    .flatMap((rows) => (rows[0] === undefined ? [] : { title: formatRowTitle(rows[0]), rows }))
-    .toSorted((a, b) => getStart(a) - getStart(b));
-  return { lanes, omitted: groups.length - lanes.length };
-}
-
-/** Returns the index of the lane whose problem the entry reports, or -1. */
-export function findProblemLane(lanes: readonly ProblemLane[], { kind, finding, members = [] }: TimelineEntry): number {
-  if (kind !== 'finding-appeared' && kind !== 'finding-cleared' && kind !== 'watch-said') return -1;
-  const reports = (row: ProblemRow): boolean =>
-    row.kind === finding && (row.members.length === 0 || members.some((member) => row.members.includes(member)));
-  return lanes.findIndex(({ rows: [first] }) => first !== undefined && reports(first));
+    .toSorted((a, b) => a.first.from - b.first.from)
+    .map(({ first, rows }) => ({ title: formatRowTitle({ ...first, title: shortenTitle(first.title) }), rows }));
+  return { lanes, omitted: series.length - lanes.length };
 }
 
 export function renderProblemLane(

@@ -1,10 +1,11 @@
-/** Draws the run bars, labeled with each run's state, and the labels next to the flags that mark incident events. */
+/** Draws the run bars, labeled with what each run does, and the labels next to the flags that mark incident events. */
 import type { Run } from '../../domain/run/run.ts';
 import { escapeXml } from '../escape-xml.ts';
 import type { ReportSubject } from '../../domain/incident/report-subject.ts';
 import { formatReportRunSummary } from '../../messages/report/common.ts';
 import { round, estimateTextWidth, type Frame } from './frame.ts';
-import { getShape } from './marks.ts';
+import { formatRunAction } from '../../messages/cards/values.ts';
+import { getSymbol } from './marks.ts';
 
 interface RowBox {
   readonly y: number;
@@ -27,30 +28,34 @@ export function renderRunBars(
       const width = round(Math.max(3, right - left));
       const frameClass = isGood(run) ? 'lt-s-good' : 'lt-s-bad';
       const dash = isGood(run) ? '' : ' stroke-dasharray="4 3"';
-      const fullLabel = `${run.id} ${run.state}`;
-      const inside = [fullLabel, run.id].find((text) => estimateTextWidth(text, 11) + 14 < width);
-      const rest = getOverflowLabel(fullLabel, run, inside);
-      const label = inside === undefined ? '' : renderLabel(inside, left + 7, row, 'lt-run-ink');
       const next = runs[index + 1];
-      const limit = next === undefined ? edge : x(next.createdAt);
-      const beside =
-        rest === '' || left + width + 12 + estimateTextWidth(rest, 11) > limit
-          ? ''
-          : renderLabel(rest, round(left + width + 12), row, 'lt-ink');
+      const label = renderRunLabel(run, { left, width, limit: next === undefined ? edge : x(next.createdAt) }, row);
       const rect = `x="${left}" y="${row.y + 4}" width="${width}" height="${row.height - 8}" rx="3"`;
-      return `<g><title>${escapeXml(`${run.id} ${run.strategy}: ${formatReportRunSummary(run)}`)}</title><rect ${rect} class="lt-run"/><rect ${rect} class="${frameClass}" stroke-width="1.4"${dash}/>${label}${beside}</g>`;
+      return `<g><title>${escapeXml(`${run.id} ${run.strategy}: ${formatReportRunSummary(run)}`)}</title><rect ${rect} class="lt-run"/><rect ${rect} class="${frameClass}" stroke-width="1.4"${dash}/>${label}</g>`;
     })
     .join('');
 }
 
-/** Returns the part of a run's label that did not fit inside its bar. */
-function getOverflowLabel(fullLabel: string, run: Run, inside: string | undefined): string {
-  if (inside === fullLabel) return '';
-  return inside === undefined ? fullLabel : run.state;
+interface RunBar {
+  readonly left: number;
+  readonly width: number;
+  /** Where the next bar begins, or the chart ends. */
+  readonly limit: number;
+}
+
+/** Puts the longest label that fits inside the bar or after it. */
+function renderRunLabel(run: Run, { left, width, limit }: RunBar, row: RowBox): string {
+  const action = formatRunAction(run, 'base');
+  for (const text of [run.state === 'succeeded' ? action : `${action} (${run.state})`, run.state]) {
+    const needed = estimateTextWidth(text, 11) + 14;
+    if (needed < width) return renderLabel(text, left + 7, row, 'lt-run-ink');
+    if (left + width + needed < limit) return renderLabel(text, round(left + width + 12), row, 'lt-ink');
+  }
+  return '';
 }
 
 function renderLabel(text: string, x: number, { y, height }: RowBox, kind: string): string {
-  return `<text x="${x}" y="${y + height / 2 + 4}" class="lt-small ${kind}">${text}</text>`;
+  return `<text x="${x}" y="${y + height / 2 + 4}" class="lt-small ${kind}">${escapeXml(text)}</text>`;
 }
 
 function isGood({ state }: Run): boolean {
@@ -62,11 +67,11 @@ function isGood({ state }: Run): boolean {
  * omitted. The flags themselves are always drawn.
  */
 export function renderMilestoneLabels(
-  { entries }: ReportSubject,
+  subject: ReportSubject,
   { x, left: start, width: edge }: Frame,
   y: number,
 ): string {
-  const groups = groupFlags(entries, x);
+  const groups = groupFlags(subject, x);
   let free = start;
   return groups
     .flatMap(({ first, last, labels }, index) => {
@@ -89,10 +94,10 @@ interface FlagGroup {
 }
 
 /** Groups the flag marks of incident events that are too close together to fit a label between them. */
-function groupFlags(entries: ReportSubject['entries'], x: Frame['x']): readonly FlagGroup[] {
+function groupFlags(subject: ReportSubject, x: Frame['x']): readonly FlagGroup[] {
   const groups: FlagGroup[] = [];
-  for (const { entry } of entries) {
-    if (getShape(entry.kind) !== 'flag') continue;
+  for (const { entry } of subject.entries) {
+    if (getSymbol(entry, subject).shape !== 'flag') continue;
     const at = x(entry.happenedAt);
     const word = entry.kind.slice('incident-'.length);
     const group = groups.at(-1);

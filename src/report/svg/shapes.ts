@@ -9,22 +9,13 @@ const SHAPES = {
   flag: (draw, height) => draw(`M0 ${height / 2}V-7`, 'lt-s-ink') + draw('M0 -7L9 -4L0 -1Z', 'lt-ink'),
   up: (draw) => draw('M-5.5 4.5L0 -5L5.5 4.5Z', 'lt-bad'),
   down: (draw) => draw('M-4.5 -3.5L0 4.5L4.5 -3.5Z', 'lt-s-good'),
-  diamond: (draw) => draw('M0 -6L6 0L0 6L-6 0Z', 'lt-s-person'),
   check: (draw) => draw(BADGE, 'lt-good') + draw('M-3 0L-0.8 2.4L3 -2.2', 'lt-s-page', 1.8),
   cross: (draw) => draw(BADGE, 'lt-bad') + draw('M-2.4 -2.4L2.4 2.4M2.4 -2.4L-2.4 2.4', 'lt-s-page', 1.8),
   pause: (draw) => draw(BADGE, 'lt-ink') + draw('M-1.6 -3V3M1.6 -3V3', 'lt-s-page', 1.8),
-  query: (draw) => draw(BADGE, 'lt-ink') + draw('M-2 -2A2 2 0 1 1 0 0.4V1.4M0 3V4.2', 'lt-s-page', 1.5),
   bubble: (draw) => draw('M-5.5 -5.5H5.5V3.5H0L-3 6.5V3.5H-5.5Z', 'lt-person'),
-  eye: (draw) => draw('M-7 0Q0 -8 7 0Q0 8 -7 0Z', 'lt-eye') + draw('M-2 0A2 2 0 1 0 2 0A2 2 0 1 0 -2 0Z', 'lt-ink'),
   gap: (draw) => draw('M-3 -5H-6V5H-3M3 -5H6V5H3', 'lt-s-faint'),
-  power: (draw) => draw('M0 -6V-0.5M-3.6 -3.8A5 5 0 1 0 3.6 -3.8', 'lt-s-ink'),
-  ring: (draw) => draw('M-3 0A3 3 0 1 0 3 0A3 3 0 1 0 -3 0Z', 'lt-s-person'),
-  play: (draw) => draw('M-3 -4.5L5 0L-3 4.5Z', 'lt-ink'),
-  stop: (draw) => draw('M-3.5 -3.5H3.5V3.5H-3.5Z', 'lt-ink'),
   arrow: (draw) => draw('M-6 -5H1L7 0L1 5H-6L-3 0Z', 'lt-ink'),
-  dot: (draw) => draw('M-2 0A2 2 0 1 0 2 0A2 2 0 1 0 -2 0Z', 'lt-faint'),
-  tick: (draw, height) => draw(`M0 ${height / 2 - 4}V${height / 2}`, 'lt-s-ink', 1),
-  edge: (draw, height) => draw(`M0 ${-height / 2}V${height / 2}`, 'lt-s-page', 1),
+  tick: (draw) => draw('M0 -4V4', 'lt-s-faint', 1),
 } satisfies Record<string, (draw: DrawPath, height: number) => string>;
 
 export type Shape = keyof typeof SHAPES;
@@ -40,7 +31,7 @@ export interface MarkPosition {
 
 /** Draws a shape centered at the given position. */
 export function renderShape(shape: Shape, { x, y: middle, height, isLane = false }: MarkPosition): string {
-  const y = isLane && shape !== 'tick' && shape !== 'edge' ? middle - height / 2 + 2 : middle;
+  const y = isLane ? middle - height / 2 + 2 : middle;
   const draw: DrawPath = (path, className, width = 1.6) =>
     `<path transform="translate(${x} ${y})" d="${path}" class="${className}" stroke-width="${width}"/>`;
   return SHAPES[shape](draw, height);

@@ -2,8 +2,6 @@
 import { expect, test } from 'vitest';
 import { listTopLevel, startTeam } from './team.ts';
 import { repairHost, injectFault } from '../../tools/explorer/hosts.ts';
-import { buildPostMortem } from '../../../src/messages/report/opening.ts';
-import { loadReportSubject } from '../../../src/app/incident/timeline-export.ts';
 
 test.for(['power loss', 'crash', 'damaged log'])(
   'after a %s, the card offers what status does, and that is not refused',
@@ -37,15 +35,9 @@ test("names the lead, and takes an approver's note and a summary after the autom
   expect(card.text).toMatch(/Resolution: PDU replaced.*led by Ben/s);
 
   const [incident] = await team.store.listIncidents({});
-  const entries = await team.store.listTimeline({ incident: incident.id });
-  const subject = await loadReportSubject(team.process.deps, {
-    kind: 'incident',
-    name: incident.id,
-    cluster: 'prod',
-    incident,
-    entries,
-  });
-  expect(buildPostMortem(subject)[0]).toEqual(['Notes', 'Ada: “PDU replaced”; Ben: “root cause was PDU 4”.']);
+  expect(await team.readReport(incident)).toMatch(
+    /## What happened.*Ben wrote: “root cause was PDU 4”.*## Fix.*m3 came back.*Ada summarized the incident at .*: “PDU replaced”/s,
+  );
 });
 
 test('a slow probe leaves no progress message behind', async () => {

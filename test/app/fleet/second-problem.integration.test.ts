@@ -38,15 +38,19 @@ test('a repair of one member leaves the incident of a dead host red, and the rep
   const [incident] = await team.listIncidents();
   const report = await team.readReport(incident);
   expect(incident.state).toBe('resolved');
-  expect(report).toMatch(/^# .*: m2 is down\n/);
-  expect(report).toMatch(/opened this major incident/);
+  expect(report).toMatch(/^# prod: m2 is down \(about 1 h 59 min\)\n/);
+  expect(report).toMatch(/Severity: critical \(at first major\)/);
   expect(readRows(report, 'Problems')).toEqual([
     expect.stringMatching(/^\| m2 is down \|.*about 1 h 59 min \| Went away/),
-    expect.stringMatching(/^\| The database has no quorum.*\| The LXD start/),
-    expect.stringMatching(/m1.*\| The LXD start/),
+    expect.stringMatching(/^\| The database has no quorum.*\| Starting LXD/),
+    expect.stringMatching(/m1.*\| Starting LXD/),
   ]);
   expect(readRows(report, 'Instances')[0]).toMatch(/^\| db2, web2 \| Were down \| 1 h 58 min to 1 h 59 min/);
-  expect(report).toMatch(/on at least one for 1 h 58 min to 2 h/);
+  expect(report).toMatch(/At least one member was .* for 1 h 58 min to 2 h/);
+  expect(report).toContain('db2 and web2 were down for about 1 h 59 min. The cluster API was down for about 4 min.');
+  expect(report).toMatch(
+    /- Ada started LXD on m1 at 04:30, with Ben's approval\. That fixed .*\n- m2 came back at 06:06/,
+  );
 });
 
 test('the instances of a host that was only cut off were not down', async () => {
@@ -69,7 +73,7 @@ test('an unrelated run neither mitigates an incident nor gets credit for it', as
   expect(await team.listIncidents()).toMatchObject([{ state: 'open' }]);
   repairHost(prod, prod.member('m5'));
   await team.watch(5);
-  expect(await team.readReport((await team.listIncidents())[0])).toMatch(/Fix:.*fixed none of the problems/);
+  expect(await team.readReport((await team.listIncidents())[0])).toMatch(/Ada restarted LXD on m2 .*fixed nothing/);
 });
 
 test("a user's incident about something else is left to users", async () => {
@@ -116,7 +120,9 @@ test("a person's title replaces that of the worst problem, also after the resolu
   await team.watch(5);
   expect(await team.type('Dan', 'incident title mine')).toMatchObject([saying(/operator/)]);
   await team.type('Ada', 'incident title prod "PDU 4 failed in rack B"');
-  expect(await team.readReport((await team.listIncidents())[0])).toMatch(/^# .*: PDU 4 failed in rack B\n/);
+  expect(await team.readReport((await team.listIncidents())[0])).toMatch(
+    /^# .*: PDU 4 failed in rack B \(incident lasted/,
+  );
 });
 
 test.for(['prod', 'ci'])('a cut of the link gets its own card, and leaves that of a dead host in %s', async (name) => {
@@ -141,7 +147,7 @@ test('a report does not count an older problem of another member', async () => {
   repairHost(prod, prod.member('m3'));
   await team.watch();
   const report = await team.readReport((await team.listIncidents())[0]);
-  expect(report).toMatch(/The API was down on only m3 for [345] min.*repair took [456] min/s);
+  expect(report).toMatch(/Impact\n\nm3 was out of service for about [45] min\. No probe.*to repair:\*\* [456] min/s);
 });
 
 test('a dead host keeps its row when a second one dies', async () => {
@@ -163,7 +169,7 @@ test('a run gets credit for its own member only', async () => {
   repairHost(prod, prod.member('m5'));
   await team.watch(5);
   expect(readRows(await team.readReport((await team.listIncidents())[0]), 'Problems')).toEqual([
-    expect.stringMatching(/\(m4\).*The LXD start/),
+    expect.stringMatching(/\(m4\).*Starting LXD/),
     expect.stringMatching(/\(m5\).*Went away/),
   ]);
 });
@@ -178,5 +184,5 @@ test('the report tells a power loss of all hosts from a cut of the link', async 
   team.setLink('up');
   await team.watch(6);
   expect(await team.readReport((await team.listIncidents('prod'))[0])).toMatch(/web3 \| Were down/);
-  expect(await team.readReport((await team.listIncidents('ci'))[0])).toMatch(/no instance was found to be affected/);
+  expect(await team.readReport((await team.listIncidents('ci'))[0])).toMatch(/No instance was found to be down/);
 });

@@ -3,6 +3,7 @@ import { renderMessage } from '../../../src/adapters/console/render.ts';
 import { PLAIN } from '../../../src/adapters/console/style.ts';
 import { openTeam } from '../../simulator/fleet-team.ts';
 import { injectFault, repairHost } from '../explorer/hosts.ts';
+import { readSummary } from '../partitions/summary-rules.ts';
 
 const WIDTH = 100;
 const CAPTION = '*A text rendering, from a simulated cluster.*';
@@ -55,8 +56,10 @@ async function showTwoFaults(team) {
   await team.watch(20);
   repairHost(prod, prod.member('m2'));
   await team.watch(5);
+  await team.type('Ada', 'incident resolve "PSU replaced in m2"');
   const [incident] = await team.listIncidents();
-  const summary = /## Summary\n(.*)\*\*Key events/s.exec(await team.readReport(incident))[1].trim();
+  // The manual's own headings stay the only ones on its page.
+  const summary = readSummary(await team.readReport(incident)).replaceAll(/^#+ (.*)/gm, '**$1**');
   const quoted = summary.split('\n').map((line) => `> ${line}`.trim());
   return {
     alert: formatExample(alert, reminder),

@@ -1,0 +1,98 @@
+/** "What happened" in a report's summary: the problems, and what led up to them. Each title is a sentence of its own. */
+import { toVisibleLine } from '../../domain/common/escape-text.ts';
+import { groupBy } from '../../domain/common/group-by.ts';
+import type { Incident } from '../../domain/incident/incident.ts';
+import { listCauses, mayExplainIncident } from '../../domain/incident/post-mortem.ts';
+import type { ProblemRow } from '../../domain/incident/problem-rows.ts';
+import { listWorstProblems, type ReportSubject } from '../../domain/incident/report-subject.ts';
+import { listTruncated, plural } from '../../text/grammar.ts';
+import { formatActor } from './common.ts';
+import type { TimedText } from './notes.ts';
+import { shortenTitle } from './problems.ts';
+
+const MAX_PROBLEMS = 5;
+
+type TimeFormatter = (at: number) => string;
+
+export function listCourse(
+  subject: ReportSubject,
+  incident: Incident,
+  formatTime: TimeFormatter,
+): readonly TimedText[] {
+  const problems = subject.problems.length > 0 ? listProblems(subject, formatTime) : listUnnamedFindings(subject);
+  return [
+    ...listRevisionChange(subject),
+    ...problems,
+    ...listOpening(incident, problems),
+    ...listReopening(subject, incident),
+  ];
+}
+
+function listProblems(subject: ReportSubject, formatTime: TimeFormatter): readonly TimedText[] {
+  const byTitle = groupBy(listWorstProblems(subject), ({ title }) => shortenTitle(title));
+  const items = byTitle.flatMap((alike) => {
+    const ordered = alike.toSorted((a, b) => a.from - b.from);
+    const byMembers = groupBy(ordered, ({ members }) => members.join());
+    // Members that began with the same problem at another time are named, so that the sentences differ.
+    const byStart = groupBy(byMembers, ([first]) => formatTime(first?.from ?? 0));
+    return byStart.flatMap((group) => {
+      const members = [...new Set(group.flat().flatMap((row) => row.members))];
+      const scope = byStart.length > 1 && members.length > 0 ? ` (${listTruncated(members)})` : '';
+      return describeProblem(group[0] ?? [], scope, formatTime);
+    });
+  });
+  const omitted = items.slice(MAX_PROBLEMS);
+  if (omitted.length === 0) return items;
+  const at = omitted.reduce((first, item) => Math.min(first, item.at), Infinity);
+  const text = `The details list ${plural(omitted.length, 'smaller problem')} from this time on.`;
+  return [...items.slice(0, MAX_PROBLEMS), { at, text }];
+}
+
+/** `rows` have one title, and are in the order of their start. */
+function describeProblem(rows: readonly ProblemRow[], scope: string, formatTime: TimeFormatter): readonly TimedText[] {
+  const [first, last] = [rows[0], rows.at(-1)];
+  if (first === undefined || last === undefined) return [];
+  const count = new Set(rows.map(({ from }) => from)).size;
+  const times = count === 1 ? '' : ` (${formatTimes(count)}, most recently at ${formatTime(last.from)})`;
+  return [{ at: first.from, text: `${shortenTitle(first.title)}${scope}${times}.` }];
+}
+
+function formatTimes(count: number): string {
+  return count === 2 ? 'twice' : `${count} times`;
+}
+
+/** The first versions of Lockstep did not record which finding an entry is about. */
+function listUnnamedFindings(subject: ReportSubject): readonly TimedText[] {
+  const causes = listCauses(subject).filter(mayExplainIncident);
+  const later = subject.entries.map(({ entry }) => entry).filter(mayExplainIncident);
+  const items = (causes.length > 0 ? causes : later.slice(0, 1)).map(({ happenedAt, text }) => ({
+    at: happenedAt,
+    text: `${shortenTitle(text)}.`,
+  }));
+  return groupBy(items, ({ text }) => text)
+    .flatMap(([first]) => first ?? [])
+    .slice(0, MAX_PROBLEMS);
+}
+
+function listRevisionChange(subject: ReportSubject): readonly TimedText[] {
+  const [change, ...changes] = listCauses(subject).filter(({ kind }) => kind === 'revision-changed');
+  if (change === undefined) return [];
+  const others = [...new Set(changes.flatMap(({ member }) => (member === change.member ? [] : (member ?? []))))];
+  const also = others.length === 0 ? '' : ` The revision also changed on ${listTruncated(others)}.`;
+  return [{ at: change.happenedAt, text: `${toVisibleLine(change.text).replace(/\.?$/, '.')}${also}` }];
+}
+
+/** An opening that merely follows from a problem is left out. */
+function listOpening({ opened, origin }: Incident, problems: readonly TimedText[]): readonly TimedText[] {
+  const isExplained = problems.some(({ at }) => at <= opened.at);
+  if (isExplained && origin !== 'person') return [];
+  const cause = isExplained ? '' : ' No finding from before that time explains it.';
+  return [{ at: opened.at, text: `${formatActor(opened.by)} opened the incident.${cause}` }];
+}
+
+function listReopening({ entries }: ReportSubject, { reopens }: Incident): readonly TimedText[] {
+  const last = entries.findLast(({ entry }) => entry.kind === 'incident-reopened')?.entry;
+  if (last === undefined) return [];
+  const text = `The incident was reopened${reopens > 1 ? ` (${formatTimes(reopens)} in all)` : ''}.`;
+  return [{ at: last.happenedAt, text }];
+}
