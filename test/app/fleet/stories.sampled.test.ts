@@ -9,6 +9,7 @@ import { servesDatabase } from '../../simulator/model-readers.ts';
 import { sampleCases } from '../../support/runner/sampling.ts';
 import { createRandom } from '../../tools/explorer/story.ts';
 import { listReportErrors } from '../../tools/partitions/report-rules.ts';
+import { listSummaryErrors } from '../../tools/partitions/summary-rules.ts';
 import { FAULTS } from '../problems/simulated.ts';
 import { startTeam } from './team.ts';
 
@@ -115,6 +116,7 @@ test.for(SEEDS)('all outlets agree with the simulator in story %i', async (seed)
     if (active.size === 0) check(status.tone, 'status').toBe('good');
     if (alerts.length === 0) check(incident?.state, 'the incident').not.toBe('open');
     check(lastEvent !== 'incident.resolved', 'the webhook').toBe(incident !== null);
+    if (incident !== null) check(listSummaryErrors(await team.readReport(incident)), 'the open report').toEqual([]);
     // A cut that a user has dismissed hides whatever begins behind it.
     if (untold.length === 0 || dismissed.has(CUT)) continue;
     check(incident?.state, 'the incident').toBe('open');

@@ -9,11 +9,12 @@
  *   blames another member.
  * - `impatient`: a daemon without a fault of its own is not restarted within a minute of a change.
  * - `false alarm`: a cluster without a fault raises no alarm, and none of its runs is refused.
- * - `untrue report`: each downtime contains the measured one, no instance that kept running was down, and no run is
- *   credited with what it did not fix.
+ * - `untrue report`: each downtime contains the measured one, in the summary apart from its rounding. No instance that kept
+ *   running was down, and no run is credited with what it did not fix. The summary neither repeats nor contradicts itself.
  */
 import type { RemediationStepData, StatusData } from '../../../src/json/data.ts';
 import { listReportErrors } from './report-rules.ts';
+import { readSummary } from './summary-rules.ts';
 import { assignMembers, type Cut, type Fault, formatFault, listCutLinks, type Story } from './story.ts';
 import { PROBE_INTERVAL_S, type Testbed } from './testbed.ts';
 
@@ -401,7 +402,7 @@ class Trial {
     const reports: string[] = [];
     for (const { incident } of incidents) reports.push(await this.#bed.readReport(incident));
     for (const report of reports)
-      this.#log(report.match(/^(?:# |- \*\*(?:Impact|Fix)|\| (?!\d)).*/gm).join('\n          '));
+      this.#log([readSummary(report), ...report.match(/^\| (?!\d).*/gm)].join('\n').replaceAll(/\n+/g, '\n          '));
     if (reports.length > 0) this.#reached.add('report');
     const faults = [...this.#faults];
     const deaths = faults.filter(([{ kind }]) => kind === 'dead').map(([, at]) => at);
