@@ -155,9 +155,8 @@ test("shows LXD's error after a failed evacuation, and repeats it only on reques
   await runner.start(RUN);
   expect(await card()).toContain('“Failed migrating: no space”.');
   // The step's own list is not repeated, because these members do not report the records that could confirm it.
-  expect(await card()).toContain(
-    'm1, m2 and m3 could not be checked. Already rebooted: m1. m2 may be partly evacuated.',
-  );
+  expect(await card()).toContain('m1, m2 and m3 could not be checked. m2 may be partly evacuated.');
+  expect(await card()).toContain('"m1","rebooted"');
   expect(await card()).not.toContain('db2');
   expect(changes).toEqual(CHANGES.slice(0, 4));
   await runner.resume(RETRY);

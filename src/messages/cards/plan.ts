@@ -1,12 +1,7 @@
 /** Text of the approval card and its Details view. */
 import { lxdCommand, richText } from '../../domain/common/rich-text.ts';
 import type { PatchParams } from '../../domain/plan/step-kinds.ts';
-import {
-  includesNewInstances,
-  listDeadMembers,
-  requiresBreakGlass,
-  type Plan,
-} from '../../domain/plan/plan.ts';
+import { includesNewInstances, listDeadMembers, requiresBreakGlass, type Plan } from '../../domain/plan/plan.ts';
 import { inflect, listAll, plural } from '../../text/grammar.ts';
 import { isOperation } from '../../domain/common/operation-names.ts';
 import { formatPlanLabel, formatRunAction } from './values.ts';

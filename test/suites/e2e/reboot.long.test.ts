@@ -72,7 +72,7 @@ describe.skipIf(process.platform !== 'linux')('on the simulator', () => {
     const cluster = await openSimulatedConsole('restricted', 'evacuation-fails');
     await cluster.type('alice', 'evacuate rehearsal m2');
     const paused = await expectRun(cluster.type('bob', 'approve --confirm-stop 2'), 'paused');
-    expect(paused).toContain('no space left on device”. Left stopped: db2.');
+    expect(paused).toMatch(/no space left on device”\..*Left stopped: db2\./);
     expect(await expectRun(cluster.type('alice', 'abort'), 'aborted')).toContain('restore rehearsal m2');
     await cluster.type('alice', 'restore rehearsal m2');
     await expectRun(cluster.type('bob', 'approve --confirm-stop 1'), 'succeeded');

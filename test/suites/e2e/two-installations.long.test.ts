@@ -77,7 +77,9 @@ describe.skipIf(process.platform !== 'linux')('two installations on one cluster'
     expect(only(lines, 'status').findings.map(({ kind }) => kind)).toContain('held-elsewhere');
     const { code, text } = getRefusalReason(second);
     expect(code).toBe('held-elsewhere');
-    expect(text).toContain(`for run ${id} (requested by console:alice) until 2`);
+    expect(text).toMatch(
+      new RegExp(String.raw`for run ${id} \(requested by console:alice\) until \w{3} \d+ \w{3} [\d:]{5} UTC`),
+    );
     expect(only(lines, 'doctor').checks.find((check) => check.id === 'marker')).toMatchObject({ state: 'warn' });
     for (const member of MEMBERS) expect(existsSync(getLockPath(member))).toBe(false);
     const listed = only(parseOutputLines(await run(firstInstallation('alice'), `runs ${id}`)), 'run');
