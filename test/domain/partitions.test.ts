@@ -231,6 +231,14 @@ describe('the advice to restart a daemon without a database', () => {
     expect(listStepsAfter({ broken: 0, repairedAt: repaired.endedAt - 60_000 })).not.toContain('wait');
   });
 
+  test('learns from the record when the links were repaired', () => {
+    const members = { m1: WITHOUT_DATABASE, m2: WITHOUT_DATABASE, m3: WITHOUT_DATABASE };
+    const cut = withLastingProblems(observe(['m1>m2', 'm1>m3', 'm2>m1', 'm2>m3', 'm3>m1', 'm3>m2'], members)).known;
+    const repaired = observe([], members);
+    expect(toKnownProblems(cut).links).toEqual({ broken: 6 });
+    expect(toKnownProblems(advanceBy(repaired, cut).record).links).toEqual({ broken: 0, repairedAt: repaired.endedAt });
+  });
+
   test('waits for a missing voter, and states the downtime', () => {
     const observation = withLastingProblems(observe([], { m2: WITHOUT_DATABASE, m3: { reach: UNREACHABLE } }));
     expect(listSteps(observation)).toEqual(['reach-host', 'reload-daemon (later)']);

@@ -151,6 +151,7 @@ const STORED = z.object({
     ),
     sources: lenientArray(z.enum(OPTIONAL_SOURCES)),
     seenRunning: z.array(z.string()).optional(),
+    links: z.object({ broken: z.number(), repairedAt: z.number().optional() }).optional(),
     operations: lenientArray(
       z.object({
         member: z.string(),

@@ -10,6 +10,7 @@ import type { DiagnosisContext } from '../diagnosis/diagnosis-context.ts';
 import { listStaleEntries } from '../diagnosis/health.ts';
 import { listUnlistedHosts } from '../diagnosis/impact.ts';
 import { isLoadExcuse } from '../diagnosis/shared/load-excuse.ts';
+import { advanceLinks } from '../diagnosis/shared/symptom-age.ts';
 import { listAnsweredSources } from '../diagnosis/shared/unread-sources.ts';
 import type { Diagnosis } from '../diagnosis/types.ts';
 import { getFindingTraits, getProblemTraits } from '../finding/finding-kinds.ts';
@@ -71,6 +72,7 @@ export function advanceRecord(before: ProblemRecord, probe: RecordedProbe, now: 
     instances: dateInstances(before, problems, advanceInstances(before, context.observation, diagnosis, copies)),
     sources: listAnsweredSources(context, before.sources),
     seenRunning: advanceSeenRunning(context, copies, before.seenRunning),
+    links: advanceLinks(context, before.links),
     operations: advanceOperations(context, before, probe.maxGapMs),
     allClear: allClear === undefined ? null : probe.formatTitle(allClear),
     ended: Object.fromEntries([

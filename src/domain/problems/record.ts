@@ -55,7 +55,7 @@ export const EMPTY_RECORD: ProblemRecord = {
 
 /** Returns the part of the record that the diagnosis reads. */
 export function toKnownProblems(record: ProblemRecord): KnownProblems {
-  const { problems, instances, sources, seenRunning, operations, probe, ended } = record;
+  const { problems, instances, sources, seenRunning, links, operations, probe, ended } = record;
   const isOutage = (key: string): boolean => /^(?:outage@|quorum-lost$)/.test(key);
   const times = [
     ...Object.entries(ended).flatMap(([key, at]) => (isOutage(key) ? at : [])),
@@ -68,6 +68,7 @@ export function toKnownProblems(record: ProblemRecord): KnownProblems {
     instances,
     sources,
     seenRunning,
+    links,
     operations,
     ...(probe !== null && { probedAt: probe.endedAt }),
     ...(times.length > 0 && { lastOutageAt: Math.max(...times) }),
