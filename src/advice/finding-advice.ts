@@ -70,7 +70,7 @@ const ADVICE: AdviceTable<FindingKind> = {
   ...STORAGE_ADVICE,
 };
 
-function formatFindingText<K extends FindingData['kind']>(data: FindingData<K>, pkg: Packaging): FindingText {
+export function formatFindingText<K extends FindingData['kind']>(data: FindingData<K>, pkg: Packaging): FindingText {
   return ADVICE[data.kind].describe(data, pkg);
 }
 

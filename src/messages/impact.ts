@@ -23,16 +23,14 @@ const PREDICATES: Readonly<Record<ImpactGroup, Readonly<Record<Tense, readonly [
   },
 };
 
-/** Returns one sentence, such as `db3 and web3 are down.`, or null if no instance is affected. */
+/** Returns a sentence for each condition, such as `db3 and web3 are down.`, or null if no instance is affected. */
 export function formatImpact(impact: InstanceImpact, tense: Tense = 'present'): string | null {
   const clauses = IMPACT_GROUPS.filter((group) => impact[group].count > 0).map(
     (group) => `${formatInstanceNames(impact[group])} ${inflect(impact[group].count, ...PREDICATES[group][tense])}`,
   );
-  if (impact.unlisted !== undefined) {
-    const subject = `${clauses.length === 0 ? 'The' : 'the'} instances on ${listTruncated(impact.unlisted)}`;
-    clauses.push(`${subject} ${PREDICATES.unknown[tense][1]}`);
-  }
-  return clauses.length === 0 ? null : `${clauses.join('; ')}.`;
+  if (impact.unlisted !== undefined)
+    clauses.push(`The instances on ${listTruncated(impact.unlisted)} ${PREDICATES.unknown[tense][1]}`);
+  return clauses.length === 0 ? null : `${clauses.join('. ')}.`;
 }
 
 /** Says what became of the instances of a run that has ended, or returns null if it changed none for good. */

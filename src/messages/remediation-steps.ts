@@ -227,11 +227,24 @@ export function withLockstepCommand(text: string, { lockstep }: Advice, render: 
   return richText`${lead}Only if ${listTruncated(members)} ${inflect(members.length, 'is', 'are')} gone for good: ${command}`;
 }
 
-/** Formats the order of the required steps as one sentence. Returns null unless there are several to order. */
-export function formatStepOrder(steps: readonly RemediationStep[], pkg: Packaging): string | null {
-  const titles = [...new Set(steps.map((step) => lowercaseFirst(formatStepTitle(step, pkg))))];
-  if (titles.length < 2) return null;
-  return `Do this in order: ${titles.map((title, index) => `(${index + 1}) ${title}`).join(', ')}.`;
+/** Lists the titles of the required steps after the first. */
+export function listLaterStepTitles(steps: readonly RemediationStep[], pkg: Packaging): readonly string[] {
+  const titles = steps.filter(({ isOptional }) => !isOptional).map((step) => formatStepTitle(step, pkg));
+  return [...new Set(titles)].slice(1);
+}
+
+/** A card names this many later steps. */
+const MAX_LATER_STEPS = 2;
+
+/** Returns sentences such as `Then check the host and network of m2.`, or null if there is no later step. */
+export function formatLaterSteps(titles: readonly string[]): string | null {
+  if (titles.length === 0) return null;
+  const more = titles.length - MAX_LATER_STEPS;
+  const named = titles.slice(0, MAX_LATER_STEPS).map(lowercaseFirst).join(', and then ');
+  return joinSentences(
+    `Then ${named}.`,
+    more > 0 ? `${plural(more, 'more step follows', 'more steps follow')}.` : null,
+  );
 }
 
 function getNeedLabels(pkg: Packaging): Readonly<Record<Need, string>> {
@@ -274,8 +287,8 @@ export function formatUnmetNeeds(needs: readonly NeedResult[], pkg: Packaging): 
 export const REMEDIATION_CARD = {
   now: () => 'Now: ',
   later: () => 'Then: ',
+  order: () => 'Do this in order:',
   optional: () => 'Optional: ',
-  more: (count: number) => `${count} more`,
   moreSteps: (count: number) => `${plural(count, 'more step')} not shown. The list moves up as steps are done.`,
   seeExplain: () => 'The explain command lists the shell commands',
   byHand: () => 'To do that without Lockstep, run these in order, and stop if one fails:',

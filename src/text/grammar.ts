@@ -146,3 +146,11 @@ export function formatVersionMove({ of, members, version }: VersionMove): string
 export function capitalize(text: string): string {
   return text.charAt(0).toUpperCase() + text.slice(1);
 }
+
+/** Any other first word may be the name of a member or an instance, which keeps its case. */
+const COMMON_FIRST_WORD = /^(?:a|about|all|an|at|both|each|every|it|its|no|none|one|only|the|their|there|they|this)\s/;
+
+/** Makes a sentence of a clause or a title. */
+export function toSentence(text: string): string {
+  return `${(COMMON_FIRST_WORD.test(text) ? capitalize(text) : text).replace(/\.$/, '')}${text.endsWith('…') ? '' : '.'}`;
+}

@@ -3,7 +3,6 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { formatFindingName } from '../../src/advice/finding-advice.ts';
 import { diagnose } from '../../src/advice/triage.ts';
-import type { FindingKind } from '../../src/domain/finding/finding-kinds.ts';
 import { getPackaging } from '../../src/domain/observation/packaging.ts';
 import { FAULT_CORPUS, PACKAGING_FAULTS } from '../domain/fault-corpus.ts';
 import { arbitraryObservationSpec } from '../support/observation/arbitrary-observation.ts';
@@ -11,40 +10,6 @@ import { faultyObservationSpec } from '../support/observation/faulty-observation
 import { buildObservation } from '../support/observation/observation.ts';
 import { realisticObservationSpec } from '../support/observation/realistic-observation.ts';
 import { RELEASES } from '../support/observation/releases.ts';
-
-/** TEMPORARY: these kinds have no short name yet. Delete this constant once they do. */
-const KINDS_WITHOUT_SHORT_NAME: readonly FindingKind[] = [
-  'peer-unreachable',
-  'quorum-lost',
-  'heartbeat-stale',
-  'not-clustered',
-  'member-pending',
-  'member-removed',
-  'cluster-split',
-  'ceph-unhealthy',
-  'ovn-degraded',
-  'microcloud-skew',
-  'pool-unavailable',
-  'pool-degraded',
-  'zfs-module-missing',
-  'member-unreachable',
-  'auth-failed',
-  'host-key-changed',
-  'sudo-refused',
-  'not-root',
-  'program-missing',
-  'program-refused',
-  'program-outdated',
-  'schema-newer',
-  'local-schema-newer',
-  'schema-inconsistent',
-  'row-ahead',
-  'in-step',
-  'probe-incomplete',
-  'check-incomplete',
-  'source-unreadable',
-  'unknown-version',
-];
 
 /** Applies to a name with up to three members. */
 const MAX_NAME_LENGTH = 66;
@@ -55,9 +20,7 @@ const GENERATED = [arbitraryObservationSpec, faultyObservationSpec, realisticObs
 
 const NAMES_BY_DIAGNOSIS = [...FAULT_CORPUS, ...PACKAGING_FAULTS, ...GENERATED].map((observation) => {
   const diagnosis = diagnose(observation, RELEASES);
-  return diagnosis.findings
-    .filter(({ kind }) => !KINDS_WITHOUT_SHORT_NAME.includes(kind))
-    .map((finding) => formatFindingName(finding, getPackaging(diagnosis)));
+  return diagnosis.findings.map((finding) => formatFindingName(finding, getPackaging(diagnosis)));
 });
 
 const NAMES = NAMES_BY_DIAGNOSIS.flat();

@@ -147,7 +147,7 @@ describe('an outdated lockstep-member', () => {
     expect(diagnose(outdated, RELEASES).findings[0].says).not.toHaveProperty('harmful');
     open('restricted', observation);
     const advice = /member-setup --program-only.*the restart command.*sudo systemctl reload snap.lxd.daemon/;
-    expect((await world.type('alice', 'status prod'))[0].message.summary).toContain('overload');
+    expect((await world.type('alice', 'status prod'))[0].message.blocks[1].parts[0].text).toContain('overload');
     expect(only(await world.type('alice', 'explain prod'), 'explanation').findings[0].next).toMatch(advice);
     expect(await watch(observation)).toMatchObject([{ text: expect.stringMatching(advice) }]);
   });
@@ -182,7 +182,7 @@ describe('status on a cluster that is not set up', () => {
     const members = threeMemberSpecs(unclear, { m2: { daemon: 'crash-looping', facts: UNREADABLE } });
     open('shell', asUser(buildObservation({ members })));
     const lines = await world.type('alice', 'status prod');
-    expect(lines[0].message.summary).toBe("prod: LXD is down on m2; LXD's state is unknown on m1 and m3");
+    expect(lines[0].message.summary).toBe("prod: LXD is down on m2, and LXD's state is unknown on m1 and m3");
     expect(only(lines, 'status').findings).toMatchObject([{ kind: 'not-root', severity: 'critical' }]);
   });
 

@@ -15,7 +15,7 @@ async function findingEntries(): Promise<readonly string[]> {
   return entries.filter(({ kind }) => kind.startsWith('finding-')).map(({ kind, finding }) => `${kind} ${finding}`);
 }
 
-test('a finding whose title changed is not recorded again, and is cleared under its last title', async () => {
+test('a finding whose details changed is not recorded again, and is cleared under its name', async () => {
   world = createWorld({ observation: downgradedAll(), clusters: [aCluster()] });
   await world.type('alice', 'status');
   const first = await findingEntries();
@@ -33,7 +33,7 @@ test('a finding whose title changed is not recorded again, and is cleared under 
     (item) => item.finding === 'stale-counter',
   );
   expect(cleared).toMatchObject({
-    text: expect.stringMatching(/^Cleared: Version skew.*318/),
+    text: 'Cleared: Version skew after a downgrade',
     members: ['m1', 'm2', 'm3'],
   });
 });

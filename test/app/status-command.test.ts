@@ -195,7 +195,7 @@ describe('what to do next', () => {
 
   test.each([
     ['a healthy cluster', healthy, /^ ● prod: lockstep-member is outdated/, 'warning'],
-    ['an outage', downgradedAll(), /LXD is down.*Then: plan the recovery/, 'critical'],
+    ['an outage', downgradedAll(), /LXD is down.*Then plan the recovery/, 'critical'],
   ])('is to update an outdated lockstep-member in %s', async (_, { members, ...rest }, card, health) => {
     const program = { uid: 0, code: 'old', isCurrent: false, isForced: true, groups: ['database'] };
     const observation = { ...rest, members: members.map((one) => ({ ...one, facts: { ...one.facts, program } })) };

@@ -14,12 +14,15 @@ describe('the impact of an incident', () => {
     expect(isWorseImpact(before, impact({ down: ['db1'] }))).toBe(true);
   });
 
-  test('is reported by the first alert, unless the thread has it already', () => {
-    const says = [{ code: 'impact', ...impact({ down: ['db3'] }) }];
+  test('is reported by the next alert, unless the card or the thread has just named it', () => {
     const alert = (sequence) => ({ sequence, incident: 'i1', kind: 'watch-said', says: [{ code: 'trouble' }] });
-    const entries = (incident) => [{ sequence: 1, incident, kind: 'note', says }, alert(2), alert(3)];
-    expect(findUnreportedImpact(entries(null), alert(2))).toMatchObject({ down: { names: ['db3'] } });
-    expect(findUnreportedImpact(entries(null), alert(3))).toBeNull();
-    expect(findUnreportedImpact(entries('i1'), alert(2))).toBeNull();
+    const find = (sequence, incident, more = {}) => {
+      const says = [{ code: 'impact', isWorse: true, ...impact({ down: ['db3'] }), ...more }];
+      return findUnreportedImpact([{ sequence: 1, incident, kind: 'note', says }, alert(2), alert(3)], alert(sequence));
+    };
+    expect(find(2, 'i1', { isImplied: true })).toMatchObject({ down: { names: ['db3'] } });
+    expect(find(3, 'i1', { isImplied: true })).toBeNull();
+    expect(find(2, null, { isImplied: true })).toBeNull();
+    expect(find(2, 'i1')).toBeNull();
   });
 });

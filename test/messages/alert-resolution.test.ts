@@ -1,16 +1,29 @@
-/** What the resolution of an alert says about the runs that ended its problems. */
+/** What the resolution of an alert says about how its problems ended. */
 import { expect, test } from 'vitest';
-import { formatRepair } from '../../src/messages/watch.ts';
+import { formatAlertResolved } from '../../src/messages/incidents/endings.ts';
 
-const run = { state: 'succeeded', strategy: 'patch-in-place', plan: { strategy: 'patch-in-place' } };
+const aRecovery = (state = 'succeeded') => ({
+  state,
+  strategy: 'patch-in-place',
+  plan: { strategy: 'patch-in-place' },
+});
+const aRow = (title: string, run: unknown, reason = 'cleared') => ({ title, members: [], run, end: { reason } });
+const format = (rows, remaining = []) => formatAlertResolved({ remaining, accepted: [] }, rows);
 
-function buildRow(title: string, fixedBy: unknown) {
-  return { title, members: [], run: fixedBy, end: { reason: 'cleared' } };
-}
+test('a run is named once, however many problems it fixed', () => {
+  const run = aRecovery();
+  expect(format([aRow('m3 is frozen', run), aRow('m1 is frozen', run), aRow('m2 is cut off', null)])).toBe(
+    'The cluster is healthy again, as two probes have confirmed. Lockstep recovered the cluster. The rest went away by itself or was fixed outside Lockstep.',
+  );
+});
 
-test('a run is credited with every problem that it fixed', () => {
-  const rows = [buildRow('m3 is frozen', run), buildRow('No quorum', run), buildRow('m2 is cut off', null)];
-  expect(formatRepair(rows)).toBe(
-    'The recovery fixed “m3 is frozen” and 1 more problem. The rest went away by itself or was fixed outside Lockstep.',
+test('equal runs are counted, and an unfinished one is not called done', () => {
+  expect(format([aRow('a', aRecovery()), aRow('b', aRecovery())])).toContain('Lockstep recovered the cluster twice.');
+  expect(format([aRow('a', aRecovery('aborted'))])).toContain('Lockstep began to recover the cluster.');
+});
+
+test.each(['eased', 'cleared'])('a problem that has %s and is still open is not said to have gone away', (reason) => {
+  expect(format([aRow('m2 is cut off', null, reason)], ['m2 is cut off'])).toBe(
+    'The outage is over. Still open: m2 is cut off.',
   );
 });

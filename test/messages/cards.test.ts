@@ -21,7 +21,7 @@ test('the duration of a reopened incident is not presented as downtime', () => {
 test('the footer of an incident labels each value, and names the lead if there is one', () => {
   const incident = { id: 'iaaaaaa', severity: 'major', lead: null };
   const footer = 'Incident iaaaaaa · severity major · opened 04:40 UTC';
-  expect(INCIDENT_CARD.footnote(incident, null, '04:40 UTC')).toBe(footer);
+  expect(INCIDENT_CARD.footnote(incident, null, '04:40 UTC')).toBe(`${footer} · unassigned`);
   expect(INCIDENT_CARD.footnote({ ...incident, lead: 'Ben' }, null, '04:40 UTC')).toBe(`${footer} · led by Ben`);
 });
 

@@ -71,7 +71,7 @@ function anImpact(groups: Partial<Record<keyof InstanceImpact, readonly string[]
 describe('the summary', () => {
   test('describes a monitored incident with an aborted and a successful run', () => {
     expect(readSummary(renderReport(sampleSubject(), 'md'))).toMatchInlineSnapshot(`
-      "# prod: Version skew (at least 1 h 44 min)
+      "# prod: Version skew on prod after a downgrade (mitigated after about 2 h 7 min)
 
       23 Nov 2026, 01:16 to 04:10 UTC · Severity: major · Incident i7k2x9a
 
@@ -143,11 +143,11 @@ describe('the summary', () => {
       [2, { ...FAULT, finding: 'auto-refresh-not-held', text: 'An advisory' }],
       [4, FAULT],
       OPENED,
-      [6, crash],
-      [7, { ...FAULT, kind: 'finding-cleared' }],
+      [8, crash],
+      [9, { ...FAULT, kind: 'finding-cleared' }],
       [60, { ...crash, kind: 'finding-cleared' }],
     ]);
-    expect(sections['What happened']).toBe('- **01:16** No quorum.\n- **01:18** A crash.');
+    expect(sections['What happened']).toBe('- **01:16** No quorum.\n- **01:20** A crash.');
     const unnamed = { ...FAULT, finding: undefined };
     expect(readSentences([OPENED, [6, unnamed]])['What happened']).toContain('- **01:18** No quorum.');
   });
@@ -200,7 +200,7 @@ describe('the summary', () => {
 
   test('cuts the details off a title that an older release has stored', () => {
     const text = 'No database leader: m2 and m3 have lost contact with m1, and should recover within a minute';
-    const sections = readSentences([[4, { ...FAULT, text }], OPENED], UNRESOLVED);
+    const sections = readSentences([[4, { ...FAULT, text }], OPENED], { ...UNRESOLVED, title: text });
     expect(sections['Title']).toMatch(/^# prod: No database leader \(at least 3 h 16 min so far\)/);
     expect(sections['What happened']).toBe('- **01:16** No database leader.');
     expect(sections['Fix']).toContain('The problem is not fixed yet.');

@@ -95,7 +95,11 @@ export function openOrJoinIncident(connection: Connection, request: OpenIncident
   const leadUpSequences = findLeadUpEntries(connection, created, { at: created.opened.at, because: because ?? null });
   insertIncident(connection, created);
   addCards(created);
-  insertEntries(connection, [addEntryText(buildOpenedEntry(created, leadUpSequences))], created.opened.at);
+  insertEntries(
+    connection,
+    [addEntryText(buildOpenedEntry(created, leadUpSequences, because?.headline))],
+    created.opened.at,
+  );
   return { kind: 'opened', incident: created };
 }
 

@@ -205,10 +205,11 @@ function formatFailedUnit(members: readonly string[], { why, line }: FailedUnitP
         : 'The most recent fatal line in the log shows why it failed.',
     failure === null || line === null ? null : formatCircumstances(members[0] ?? '', line),
   );
-  const name = pkg.crashLoops
-    ? `systemd gave up restarting ${pkg.product} on ${names}`
-    : `${pkg.product} has failed on ${names} and is not being restarted`;
-  return { name, details: line === null ? undefined : quoteOutput(line.said), cause };
+  return {
+    name: `${pkg.product} has failed on ${names}`,
+    details: line === null ? undefined : quoteOutput(line.said),
+    cause,
+  };
 }
 
 function draftUnitRepair(

@@ -23,7 +23,8 @@ export const PROBE_ADVICE: AdviceTable<keyof ProbeParams> = {
       if (stopped !== undefined) {
         const { notRunning, members } = stopped;
         return {
-          name: `All members are online, but ${formatInstanceNames(notRunning)} ${inflect(notRunning.count, 'is', 'are')} not running on ${listTruncated(members)}`,
+          name: 'All members are online, but not all instances are running',
+          details: `${formatInstanceNames(notRunning)} ${inflect(notRunning.count, 'is', 'are')} not running on ${listTruncated(members)}`,
           cause: `${pkg.product} would start ${listTruncated(notRunning.names.map(formatReported))} automatically. Lockstep could not read the recorded state, so this may be intended.`,
         };
       }

@@ -21,10 +21,10 @@ export const SERVICES_ADVICE: AdviceTable<keyof ServicesParams> = {
             cause: `"ceph health" timed out on ${via}, as it does if the monitors have no quorum or cannot be reached. Instances on Ceph may then hang.`,
           }
         : {
-            name: 'Ceph is not healthy',
+            name: `Ceph is not healthy${formatWorstCheck(checks)}`,
             details: quoteOutput(truncate(problems.join('; '), MAX_QUOTE_LENGTH)),
             cause: joinSentences(
-              `Ceph reports ${listTruncated(checks.map(({ code }) => formatReported(code)))} to ${via}.`,
+              `Ceph reports ${checks.length > 1 ? listTruncated(checks.map(({ code }) => formatReported(code))) : 'this'} to ${via}.`,
               checks.some(({ risksData }) => risksData)
                 ? 'Instances hang if their data is not available, and another failure can cause that while redundancy is reduced.'
                 : null,
@@ -92,4 +92,10 @@ function draftCephRepair({ says: { via, checks } }: Subject<'ceph-unhealthy'>): 
       buildPart(`If you accept ${code}, mute it on ${via}`, [via], { of: 'mute-ceph-check', code }),
     ),
   };
+}
+
+/** The check's code tells a full OSD from a standing warning, also where only the name is shown. */
+function formatWorstCheck(checks: ServicesParams['ceph-unhealthy']['checks']): string {
+  const worst = checks.find(({ risksData }) => risksData) ?? checks[0];
+  return worst !== undefined && /^[A-Z_]{1,40}$/.test(worst.code) ? ` (${worst.code})` : '';
 }

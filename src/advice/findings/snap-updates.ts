@@ -20,10 +20,9 @@ export const SNAP_UPDATES_ADVICE: AdviceTable<keyof SnapUpdatesParams> = {
     describe: ({ members, says }) => {
       const names = listTruncated(members);
       if (says.of === 'for-now') {
-        const end = `${new Date(says.until).toISOString().slice(0, 16).replace('T', ' ')}Z`;
         return {
           name: `The hold on LXD refreshes on ${names} is temporary`,
-          details: `it expires at ${end}`,
+          details: `it expires at ${clockTime(says.until)}`,
           cause:
             `Once the hold expires, snapd may refresh LXD on ${names} at any time, ` +
             `causing version skew until all members have the same version. An indefinite hold lets you choose when to upgrade.`,

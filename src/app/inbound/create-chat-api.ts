@@ -2,6 +2,7 @@
  * Implements the `ChatApi` for the chat adapters: commands, the inbound handler, autocompletion and the home page.
  * Autocompletion reads only Lockstep's database and the configuration, so it is fast enough to run on every keystroke.
  */
+import { listProblemTitles } from '../../domain/problems/record.ts';
 import type { Message } from '../../chat/message.ts';
 import { homeMessage } from '../../chat/views/home.ts';
 import { assertNever } from '../../domain/common/assert-never.ts';
@@ -158,10 +159,7 @@ async function renderHome(deps: ChatApiDeps, person: Person): Promise<Message> {
     Promise.all(
       clusters.map(async ({ name, description }) => {
         const { record, members } = await loadRecord(deps.store, name);
-        const titles = [
-          ...new Set(record.problems.map(({ title }) => title)),
-          ...(record.allClear === null ? [] : [record.allClear]),
-        ];
+        const titles = [...listProblemTitles(record), ...(record.allClear === null ? [] : [record.allClear])];
         return { name, description, memory: members, titles };
       }),
     ),

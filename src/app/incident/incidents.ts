@@ -36,7 +36,7 @@ import {
   formatOtherIncidentOpen,
 } from '../../messages/answers/incidents.ts';
 import { formatRefusedActionTitle } from '../../messages/answers/refusal-titles.ts';
-import { formatFindingTitle } from '../../advice/finding-advice.ts';
+import { formatFindingName } from '../../advice/finding-advice.ts';
 import { formatRecoveryIncidentTitle } from '../../messages/incidents/lifecycle.ts';
 import type { Address } from '../../ports/chat.ts';
 import type { OpenIncidentRequest } from '../../ports/store.ts';
@@ -63,7 +63,8 @@ import { getPackaging } from '../../domain/observation/packaging.ts';
 import { inspectCluster } from '../status/inspect-cluster.ts';
 import { joinSentences, truncateTitle } from '../../text/grammar.ts';
 import { listProblemTitles, type OpenProblem } from '../../domain/problems/record.ts';
-import { formatRemaining } from '../../messages/watch.ts';
+import { formatRemaining } from '../../messages/incidents/endings.ts';
+import { listCauseFindings } from '../../domain/problems/symptoms.ts';
 import { REPORT_POLICY } from '../status/probe-cluster.ts';
 import { loadRecord } from '../problems/stored-record.ts';
 
@@ -416,9 +417,10 @@ export async function loadIncidentDetails(
   const causes = findings.filter((each) => each.severity === worst?.severity && each.severity !== 'info');
   const because = { findings: causes.map(({ kind }) => kind), since: null };
   const { problems } = (await loadRecord(store, cluster)).record;
+  const named = listCauseFindings(diagnosis).find((finding) => findings.includes(finding)) ?? worst;
   const own = problems.filter((problem) => causes.some(({ kind }) => kind === problem.kind));
   return {
-    title: worst === undefined ? formatRecoveryIncidentTitle() : formatFindingTitle(worst, getPackaging(diagnosis)),
+    title: named === undefined ? formatRecoveryIncidentTitle() : formatFindingName(named, getPackaging(diagnosis)),
     severity,
     origin: 'recover',
     because,

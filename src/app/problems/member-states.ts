@@ -4,10 +4,10 @@
  */
 import { hasLiveRead } from '../../domain/cluster/freshness.ts';
 import { listOldClusterMembers } from '../../domain/cluster/history.ts';
-import { listMembersWithoutQuorum, listSlowHosts } from '../../domain/diagnosis/health.ts';
+import { listMemberStates, type MemberCondition, type MemberStateEntry } from '../../domain/diagnosis/member-states.ts';
 import { type ClusterName, type MemberName, memberNames } from '../../domain/common/ids.ts';
 import type { ClusterObservation } from '../../domain/observation/observation.ts';
-import type { Diagnosis, MemberAssessment } from '../../domain/diagnosis/types.ts';
+import type { Diagnosis } from '../../domain/diagnosis/types.ts';
 import { listOutages, listSightings } from '../../domain/problems/sightings.ts';
 import type { StateObservation } from '../../domain/run/state-observation.ts';
 import { buildOwnEntry, type NewTimelineEntry } from '../../domain/timeline/timeline.ts';
@@ -34,6 +34,23 @@ interface Installed {
   readonly version: string | null;
 }
 
+/** The timeline and the metrics have fewer states. In them, a daemon that runs and does not serve is `waiting`. */
+const RECORDED_STATES: Readonly<Record<MemberCondition, MemberState>> = {
+  serving: 'serving',
+  'half-upgraded': 'serving',
+  waiting: 'waiting',
+  frozen: 'waiting',
+  'no-quorum': 'waiting',
+  'no-database': 'waiting',
+  'crash-looping': 'crash-looping',
+  stopped: 'stopped',
+  down: 'unreachable',
+  unreachable: 'unreachable',
+  'not-probed': 'unreachable',
+  slow: 'unknown',
+  unknown: 'unknown',
+};
+
 /** A member that is busy with a step keeps its state, and one that did not respond keeps its revision. */
 export function computeMemberStates(
   observation: ClusterObservation,
@@ -45,18 +62,23 @@ export function computeMemberStates(
   const leaderless = listMembersWithoutLeader(observation);
   // During a quorum recovery, a survivor can rejoin the old cluster, which has a quorum of its own.
   const inOldCluster = listOldClusterMembers(observation);
-  const withoutQuorum = listMembersWithoutQuorum(diagnosis).filter(
+  const conditions = listMemberStates(diagnosis);
+  const withoutQuorum = memberNames(conditions.filter(({ condition }) => condition === 'no-quorum')).filter(
     (member) => leaderless.includes(member) && !inOldCluster.includes(member),
   );
   const outages = new Set(listOutages(diagnosis, listSightings(diagnosis)).map(({ member }) => member));
-  const states = diagnosis.members.map((each) => {
-    if (busy.includes(each.member)) return [each.member, before?.states[each.member] ?? 'unknown'] as const;
-    if (listSlowHosts(diagnosis).some(({ member }) => member === each.member)) return [each.member, 'unknown'] as const;
-    const isHung = each.reachable && each.phase === 'unknown' && outages.has(each.member);
-    const isWaiting = isHung || withoutQuorum.includes(each.member) || each.lacksDatabase === true;
-    const state = isWaiting ? 'waiting' : getMemberState(each, patched);
-    return [each.member, state === 'serving' && leaderless.includes(each.member) ? 'unknown' : state] as const;
-  });
+  const findState = ({ member, condition }: MemberStateEntry): MemberState => {
+    if (busy.includes(member)) return before?.states[member] ?? 'unknown';
+    // A member that the finding names can still have a database, so only its own reading counts as downtime.
+    if (condition === 'no-quorum' && !withoutQuorum.includes(member))
+      return leaderless.includes(member) ? 'unknown' : 'serving';
+    const state = RECORDED_STATES[condition];
+    if (condition === 'unknown' && outages.has(member)) return 'waiting';
+    if (state === 'serving') return leaderless.includes(member) ? 'unknown' : state;
+    // A running LXD does not read a patch file, so that counts only until the daemon has started.
+    return state === condition && state !== 'unreachable' && patched.has(member) ? 'patched' : state;
+  };
+  const states = conditions.map((one) => [one.member, findState(one)] as const);
   const revisions = diagnosis.members.flatMap(({ member, revision, version }) =>
     revision === null ? [] : [[member, { revision, version }] as const],
   );
@@ -85,15 +107,6 @@ function listMembersWithoutLeader({ members }: ClusterObservation): readonly Mem
 
 function hasPatch(facts: ClusterObservation['members'][number]['facts']): boolean {
   return (facts?.leftovers?.patchGlobal ?? null) !== null;
-}
-
-/**
- * Returns a member's state. An online member counts as `serving` even if a database patch file is present, because a
- * running LXD does not read that file.
- */
-function getMemberState({ member, reachable, phase }: MemberAssessment, patched: ReadonlySet<MemberName>): MemberState {
-  if (!reachable) return 'unreachable';
-  return phase !== 'serving' && patched.has(member) ? 'patched' : phase;
 }
 
 /**

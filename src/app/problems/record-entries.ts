@@ -9,7 +9,7 @@ import type { Packaging } from '../../domain/observation/packaging.ts';
 import type { Finding } from '../../domain/finding/finding.ts';
 import type { OpenProblem, ProblemRecord } from '../../domain/problems/record.ts';
 import type { ClusterName } from '../../domain/common/ids.ts';
-import type { InstanceImpact } from '../../domain/cluster/impact.ts';
+import { summarizeImpact } from '../../domain/problems/instances.ts';
 import type { EndedProblem } from '../../domain/problems/advance.ts';
 import { toProblemKey } from '../../domain/observation/known-problems.ts';
 import { listAccepted, hasExpired } from '../../domain/problems/acceptance.ts';
@@ -97,11 +97,14 @@ export function dateFinding(
 
 export function buildImpactEntries(
   interval: ProbeInterval,
-  before: InstanceImpact,
-  now: InstanceImpact,
+  earlier: ProblemRecord,
+  record: ProblemRecord,
 ): readonly NewTimelineEntry[] {
+  const [before, now] = [summarizeImpact(earlier), summarizeImpact(record)];
   if (canonicalJson(before) === canonicalJson(now)) return [];
-  const says = [{ code: 'impact', ...now, isWorse: isWorseImpact(before, now) }] as const;
+  const hasNewAlert = record.problems.some(({ alertedAt }) => alertedAt === interval.at);
+  const event = { code: 'impact', ...now, isWorse: isWorseImpact(before, now) } as const;
+  const says = [hasNewAlert ? ({ ...event, isImplied: true } as const) : event];
   const entry = buildOwnEntry(interval.cluster, 'note', interval.at, formatImpactChange(now));
   return [{ ...entry, ...sinceField(interval), says }];
 }

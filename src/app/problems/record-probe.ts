@@ -3,12 +3,11 @@ import type { AppDeps } from '../context/deps.ts';
 import type { Diagnosis } from '../../domain/diagnosis/types.ts';
 import type { Triage } from '../../domain/remediation/triage.ts';
 import { STEP_TYPES } from '../../lxd/steps.ts';
-import { formatFindingTitle } from '../../advice/finding-advice.ts';
+import { formatFindingText } from '../../advice/finding-advice.ts';
 import { listStateObservations, type StateObservation } from '../../domain/run/state-observation.ts';
 import { loadRecord, saveRecord, withRecordLock, type StoredRecord } from './stored-record.ts';
 import { getDiagnosisContext } from '../../domain/diagnosis/diagnosis-context.ts';
 import { formatProbeGap } from '../../messages/probe-changes.ts';
-import { summarizeImpact } from '../../domain/problems/instances.ts';
 import { buildImpactEntries, buildEndedEntries, buildAppearedEntry, buildLapsedEntries } from './record-entries.ts';
 import { getPackaging } from '../../domain/observation/packaging.ts';
 import { buildOwnEntry, type NewTimelineEntry } from '../../domain/timeline/timeline.ts';
@@ -38,7 +37,9 @@ import {
   type MemberStateSnapshot,
 } from './member-states.ts';
 import { toProbeSample } from './metric-samples.ts';
-import { formatStepTitle } from '../../messages/remediation-steps.ts';
+import { formatStepTitle, listLaterStepTitles } from '../../messages/remediation-steps.ts';
+import { findHeadline } from '../../messages/cards/headline.ts';
+import { chooseIncidentTitle } from '../../domain/incident/problem-rows.ts';
 import { buildReportedTriage } from '../../advice/adapt-advice.ts';
 import { commandsAfterStatus } from '../../chat/views/next-commands.ts';
 
@@ -73,7 +74,10 @@ export function applyProbe(
   const probe: RecordedProbe = {
     context: getDiagnosisContext(observation, releases),
     diagnosis,
-    formatTitle: (finding) => formatFindingTitle(finding, getPackaging(diagnosis)),
+    describe(finding) {
+      const { name, details } = formatFindingText(finding, getPackaging(diagnosis));
+      return { title: name, details };
+    },
     maxGapMs: getMaxGapMs(cluster),
   };
   return advanceRecord(before, probe, clock.nowMs());
@@ -109,17 +113,32 @@ async function recordChanges(
     ...appeared.map((finding) => buildAppearedEntry(interval, finding, getPackaging(diagnosis))),
     ...memberStateEntries(cluster.name, { before: members, now: states, observations: stepObservations }, names),
     ...revisionEntries(cluster.name, members, states, names),
-    ...buildImpactEntries(interval, summarizeImpact(before), summarizeImpact(record)),
+    ...buildImpactEntries(interval, before, record),
   ];
   const reported = buildReportedTriage({ cluster, observation, diagnosis, releases: deps.releases }, null);
   const tracked = open && (await trackIncident(store, open, reported, { before, record, ended, observation }));
-  const stored = { record, members: states, next: findNextAction(cluster, reported) };
+  const stored = { record, members: states, headline: findHeadline(reported), next: findNextAction(cluster, reported) };
   const { hasChanged } = await saveRecord(deps, cluster.name, stored, entries, tracked?.writes);
+  const incident = tracked && (await updateTitle(deps, tracked.incident, names.length));
   if (hasChanged) {
     await refreshIncidentCards(store, cluster.name);
     deps.outbox?.kick();
   }
-  return { record, incident: tracked?.incident ?? null };
+  return { record, incident };
+}
+
+/** The list, the card, the webhook and the report all show the stored title, so it follows the incident's problems. */
+async function updateTitle(
+  { store, clock }: RecordingDeps,
+  incident: TrackedIncident,
+  memberCount: number,
+): Promise<TrackedIncident> {
+  const at = clock.nowMs();
+  const title = chooseIncidentTitle(incident, memberCount, at);
+  if (title === incident.title) return incident;
+  const attribution = { at, by: 'lockstep' };
+  const changed = await store.changeIncident({ incident: incident.id, change: { kind: 'rename', title }, attribution });
+  return { ...changed.incident, owned: incident.owned };
 }
 
 async function trackIncident(
@@ -143,7 +162,10 @@ function findNextAction({ name }: ClusterConfig, triage: Triage): StoredRecord['
   const [step] = triage.remediation;
   const [command] = commandsAfterStatus(name, triage);
   if (step === undefined || step.isOptional || command === undefined) return undefined;
-  return { title: formatStepTitle(step, getPackaging(triage)), command };
+  const pkg = getPackaging(triage);
+  // The title of a recovery would only repeat the label of its button.
+  const title = step.action === 'recover' && step.text !== '' ? step.text : formatStepTitle(step, pkg);
+  return { title, command, later: listLaterStepTitles(triage.remediation, pkg) };
 }
 
 /** Refreshes the cards of the open incident, which show the state of the cluster. */

@@ -11,6 +11,7 @@ import { MEMBER_STATES } from '../../domain/cluster/member-state.ts';
 import { sha256 } from '../../domain/common/canonical-json.ts';
 import { OPTIONAL_SOURCES, INSTANCE_CONDITIONS } from '../../domain/observation/known-problems.ts';
 import { loadLegacyRecord } from './legacy-record.ts';
+import type { Headline } from '../../messages/cards/headline.ts';
 import { META_KEYS } from '../../ports/meta-keys.ts';
 import type { MetaEntry, Store } from '../../ports/store.ts';
 import type { AppDeps } from '../context/deps.ts';
@@ -21,8 +22,12 @@ export interface StoredRecord {
   readonly record: ProblemRecord;
   /** Null before the first probe. */
   readonly members: MemberStateSnapshot | null;
-  /** The first required step at the last probe, and the command that `status` offers for it. */
-  readonly next?: { readonly title: string; readonly command: string } | undefined;
+  /** What `status` would have said first at the last probe. Absent if there was no problem. */
+  readonly headline?: Headline | undefined;
+  /** The first required step at the last probe, the command that `status` offers for it, and the later steps. */
+  readonly next?:
+    | { readonly title: string; readonly command: string; readonly later?: readonly string[] | undefined }
+    | undefined;
 }
 
 /** Maximum time for which the time of the last probe is kept only in memory. */
@@ -84,10 +89,10 @@ export async function saveRecord(
 }
 
 /** Leaves out what can change with every probe: its times, the numbers in the titles, and fractions of an extent. */
-function describeContent({ record, members, next }: StoredRecord): string {
-  const problems = record.problems.map(({ title, extent = 0, accepted, ...problem }) => ({
+function describeContent({ record, members, headline, next }: StoredRecord): string {
+  const problems = record.problems.map(({ title, details, extent = 0, accepted, ...problem }) => ({
     ...problem,
-    title: title.replaceAll(/\d+/g, ''),
+    text: `${title} ${details ?? ''}`.replaceAll(/\d+/g, ''),
     extent: Math.round(extent),
     accepted: accepted && { ...accepted, extent: Math.round(accepted.extent) },
   }));
@@ -95,6 +100,7 @@ function describeContent({ record, members, next }: StoredRecord): string {
     JSON.stringify([
       { ...record, problems, probe: null, periods: record.periods.at(-1)?.from },
       { ...members, at: 0, startedAt: 0 },
+      headline,
       next,
     ]),
   );
@@ -124,6 +130,7 @@ const PROBLEM = z.object({
   isAlert: z.boolean(),
   alertedAt: z.number().nullable(),
   title: z.string(),
+  details: z.string().optional(),
   since: z.number(),
   lastSeenAt: z.number().nullable(),
   shownAgainAt: z.number().optional(),
@@ -167,5 +174,13 @@ const STORED = z.object({
     legacyUntil: z.number().nullable(),
   }),
   members: MEMBERS.nullable(),
-  next: z.object({ title: z.string(), command: z.string() }).optional(),
+  headline: z
+    .object({
+      text: z.string(),
+      isApiDown: z.boolean(),
+      reason: z.string().optional(),
+      covers: z.array(z.string()).optional(),
+    })
+    .optional(),
+  next: z.object({ title: z.string(), command: z.string(), later: z.array(z.string()).optional() }).optional(),
 });

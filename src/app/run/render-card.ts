@@ -25,7 +25,6 @@ import { findCluster } from '../context/cluster-lookup.ts';
 import { findLatestNote, findPrecedingRun } from '../incident/handover.ts';
 import { buildIncidentAction, listStateButtons } from '../incident/incident-actions.ts';
 import { findUnansweredCall } from '../incident/unanswered-call.ts';
-import { loadPackaging } from '../status/run-history.ts';
 import { loadApprovalValidity } from './approvers.ts';
 import { getApproverMentions, loadIncidentMentions } from './mentions.ts';
 import { findRecommendation } from './recommendation.ts';
@@ -50,7 +49,6 @@ export function createCardRenderer(deps: RenderDeps): CardPresenter {
         case 'incident': {
           const incident = await deps.store.findIncident(subject.incident);
           if (incident === null) return null;
-          const pkg = await loadPackaging(deps.store, incident.cluster);
           const view = await loadIncidentView(deps, incident, platform);
           // A console follows a run through the run's own card.
           const isFollowed =
@@ -61,7 +59,7 @@ export function createCardRenderer(deps: RenderDeps): CardPresenter {
           return withTopic(
             deps,
             {
-              message: incidentMessage(view, pkg),
+              message: incidentMessage(view),
               data: null,
               calls: mentioned,
               ...(isFollowed ? { interim: true } : {}),
@@ -135,6 +133,12 @@ async function loadRunCardActions(
 
 const READING_COMMANDS = /^(?:doctor|explain|logs|runs|status)\b/;
 
+/** A command that only checks again does not help with the step, so the card does not point to it. */
+function describeButton(command: string): { readonly label: string; readonly isRepair: boolean } | undefined {
+  const isRepair = !READING_COMMANDS.test(command);
+  return isRepair || command.startsWith('explain ') ? { label: getCommandLabel(command), isRepair } : undefined;
+}
+
 async function renderRun(deps: RenderDeps, run: Run, platform: Platform): Promise<RenderedMessage> {
   const plan = await findPlanView(deps, run, platform);
   if (plan === null || !isPending(run)) {
@@ -151,7 +155,8 @@ async function renderRun(deps: RenderDeps, run: Run, platform: Platform): Promis
 /** The approver's notification is that of the run's card, so it must say what is down. */
 async function findOutageTitle({ store }: RenderDeps, { incident, cluster }: Run): Promise<string | undefined> {
   if (incident === null) return undefined;
-  return listProblems((await loadRecord(store, cluster)).record).find(({ isAlert }) => isAlert)?.title;
+  const { record, headline } = await loadRecord(store, cluster);
+  return listProblems(record).some(({ isAlert }) => isAlert) ? headline?.text : undefined;
 }
 
 /**
@@ -170,7 +175,6 @@ async function loadIncidentView(deps: RenderDeps, incident: Incident, platform: 
   const next = probe === null || run !== null ? undefined : stored.next;
   const owned = await loadIncidentRecord(store, incident);
   const outage = probe === null ? undefined : await findOngoingOutage(store, incident.cluster);
-  const [opening] = await store.listTimeline({ incident: incident.id, kind: 'incident-opened' });
   // A console prints the run's own approval card directly below.
   const isRepeated = platform === 'console' && run !== null && isPending(run);
   const plan = run === null || isRepeated ? null : await findPlanView(deps, run, platform);
@@ -181,11 +185,10 @@ async function loadIncidentView(deps: RenderDeps, incident: Incident, platform: 
       : await loadRunCardActions(deps, incident, plan?.actions ?? buildRunActions(deps.tokenKey, run));
   return {
     incident,
-    openedFor: opening?.says?.find((event) => event.code === 'incident-opened')?.title,
-    memberStates: Object.entries(probe?.states ?? {}).map(([member, state]) => ({ member, state })),
+    headline: probe === null ? undefined : stored.headline,
     problems: probe === null ? [] : selectProblems(owned, record),
     impact: probe === null ? null : summarizeImpact(record),
-    nextStep: next?.title,
+    next: next && { ...next, button: describeButton(next.command) },
     latestNote: await findLatestNote(store, incident),
     precededBy: await findPrecedingRun(store, incident),
     shared: outage?.lead === incident.cluster && listOpenProblems(owned).every(isOnlyLossOfSight) ? outage : undefined,

@@ -6,7 +6,8 @@ import { findUnreportedImpact } from '../../domain/incident/incident-impact.ts';
 import { findApprovalRequest } from '../../domain/run/admission.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { isByLockstep, type TimelineEntry } from '../../domain/timeline/timeline.ts';
-import { formatImpact, formatPastImpact } from '../../messages/impact.ts';
+import { omitNamedInstances } from '../../messages/cards/problem-lines.ts';
+import { formatImpact } from '../../messages/impact.ts';
 import type { FileAttachment, RenderedMessage } from '../../ports/chat.ts';
 import {
   buildCommandActions,
@@ -17,9 +18,9 @@ import {
 import { canChange, findCluster } from '../context/cluster-lookup.ts';
 import type { AppDeps } from '../context/deps.ts';
 import { buildIncidentAction } from '../incident/incident-actions.ts';
+import { loadRecord } from '../problems/stored-record.ts';
 import { findOngoingOutage } from '../problems/stored-outages.ts';
-import { loadIncidentRecord } from '../problems/stored-incident-record.ts';
-import { loadReportSubject, loadRuns, MAX_FILE_ENTRIES, renderExportFile } from '../incident/timeline-export.ts';
+import { loadReportSubject, MAX_FILE_ENTRIES, renderExportFile } from '../incident/timeline-export.ts';
 import { loadPackaging } from '../status/run-history.ts';
 import { getApproverMentions, getIncidentMentions, getRequesterMentions, loadIncidentMentions } from './mentions.ts';
 
@@ -49,16 +50,21 @@ export async function renderEntry(
   };
 }
 
-/** The first message about a problem names the affected instances, and the last one sums them up. */
+/** The message about a new problem names the affected instances, unless the incident's card has just done so. */
 async function loadImpact({ store }: RenderDeps, entry: TimelineEntry): Promise<string | null> {
-  const { incident, kind, sequence } = entry;
-  if (incident === null || !['watch-said', 'incident-opened', 'incident-resolved'].includes(kind)) return null;
+  const { incident, sequence } = entry;
+  if (incident === null || !['watch-said', 'incident-opened'].includes(entry.kind)) return null;
   const entries = await store.listTimeline({ incident, until: sequence, limit: MAX_FILE_ENTRIES });
-  const resolved = kind === 'incident-resolved' ? await store.findIncident(incident) : null;
-  if (resolved !== null)
-    return formatPastImpact(await loadIncidentRecord(store, resolved), await loadRuns(store, entries));
   const impact = findUnreportedImpact(entries, entry);
-  return impact === null ? null : formatImpact(impact);
+  if (impact === null) return null;
+  const alerted = entries.filter(({ recordedAt }) => recordedAt === entry.recordedAt).map(({ finding }) => finding);
+  const problems = entry.cluster === null ? [] : (await loadRecord(store, entry.cluster)).record.problems;
+  return formatImpact(
+    omitNamedInstances(
+      impact,
+      problems.filter(({ kind }) => kind !== 'outage' && alerted.includes(kind)),
+    ),
+  );
 }
 
 async function renderReportFiles(deps: RenderDeps, entry: TimelineEntry): Promise<readonly FileAttachment[]> {
@@ -131,7 +137,8 @@ async function loadMentions(deps: RenderDeps, entry: TimelineEntry, run: Run | u
     return loadIncidentMentions(deps, (await findOngoingOutage(deps.store, entry.cluster))?.lead ?? entry.cluster);
   if (entry.kind === 'incident-worsened' || entry.kind === 'incident-reopened')
     return loadIncidentMentions(deps, entry.cluster);
-  if (entry.says?.some((event) => 'mentions' in event) === true) return loadIncidentMentions(deps, entry.cluster);
+  if (entry.says?.some((event) => 'mentions' in event || 'change' in event) === true)
+    return loadIncidentMentions(deps, entry.cluster);
   const [payload] = entry.says ?? [];
   if (payload?.code === 'start-blocked') return payload.notifies ? getRequesterMentions(cluster, run) : [];
   // Nobody is watching when a scheduled run fails to start. A reboot that ends with its upgrade is no further news.

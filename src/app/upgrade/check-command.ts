@@ -24,9 +24,9 @@ import { assessHealth } from '../../domain/diagnosis/health.ts';
 import type { Diagnosis } from '../../domain/diagnosis/types.ts';
 import { adaptAdvice } from '../../advice/adapt-advice.ts';
 import { ANSWER_CARD } from '../../messages/cards/answers.ts';
-import { formatOutageHeadline } from '../../messages/cards/headline.ts';
-import { listMemberStates } from '../../domain/diagnosis/member-states.ts';
-import { formatPlainFindingTitle } from '../../advice/finding-advice.ts';
+import { findHeadline } from '../../messages/cards/headline.ts';
+import { listCauseFindings } from '../../domain/problems/symptoms.ts';
+import { formatFindingName, formatPlainFindingTitle } from '../../advice/finding-advice.ts';
 import { findActiveRun } from '../status/active-run.ts';
 import { getPackaging } from '../../domain/observation/packaging.ts';
 
@@ -70,13 +70,14 @@ export async function handleCheck(ctx: CommandContext, name: string, to: string)
 
 /** Says what is wrong with the cluster, as far as the reasons for the verdict do not. */
 function describeState(diagnosis: Diagnosis, { reasons }: VersionCheckResult): readonly string[] {
-  const outage = formatOutageHeadline(listMemberStates(diagnosis), getPackaging(diagnosis));
-  const causes = diagnosis.findings
-    .slice(0, 1)
-    .filter(({ kind }) => !reasons.some((reason) => reason.of === 'to-settle' && reason.finding.kind === kind));
+  const pkg = getPackaging(diagnosis);
+  const headline = findHeadline(diagnosis)?.text;
+  const [worst] = listCauseFindings(diagnosis);
+  const isOwn = worst !== undefined && formatFindingName(worst, pkg) === headline;
+  const isListed = reasons.some((reason) => reason.of === 'to-settle' && reason.finding.kind === worst?.kind);
   const problems = [
-    ...(outage === null ? [] : [outage]),
-    ...causes.map((one) => formatPlainFindingTitle(one, getPackaging(diagnosis))),
+    ...(headline === undefined || isOwn ? [] : [headline]),
+    ...(worst === undefined || isListed ? [] : [formatPlainFindingTitle(worst, pkg)]),
   ];
   return problems.length === 0 ? [] : [ANSWER_CARD.clusterState(problems)];
 }

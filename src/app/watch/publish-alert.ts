@@ -1,22 +1,13 @@
 /** Publishes an alert: opens, joins or escalates the cluster's incident, and calls people if the alert is news. */
-import { truncate } from '../../domain/common/truncate.ts';
+import { formatFindingName } from '../../advice/finding-advice.ts';
 import type { ClusterName } from '../../domain/common/ids.ts';
 import { listDownHosts } from '../../domain/diagnosis/health.ts';
-import { getFindingTraits } from '../../domain/finding/finding-kinds.ts';
-import type { Finding } from '../../domain/finding/finding.ts';
 import { takeProblems } from '../../domain/incident/incident-record.ts';
 import { type Incident, type IncidentSeverity, isMoreSevere } from '../../domain/incident/incident.ts';
-import type { WatchEvent } from '../../domain/timeline/event-payloads.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
-import type { Packaging } from '../../domain/observation/packaging.ts';
-import type { Run } from '../../domain/run/run.ts';
-import type { NewTimelineEntry } from '../../domain/timeline/timeline.ts';
-import type { Alert } from '../../domain/watch/assessment.ts';
-import type { WatchNotification } from '../../domain/watch/notifications.ts';
-import { isStoppedForPausedRun } from '../../domain/watch/run-scope.ts';
+import { isExplainedAlert } from '../../domain/problems/symptoms.ts';
 import type { SharedOutage } from '../../domain/watch/shared-outage.ts';
-import { formatEvidence, formatEvidenceSource } from '../../messages/evidence.ts';
-import { formatAlert, formatAlertTitle, formatBriefAlert, formatRelapse, type Relapse } from '../../messages/watch.ts';
+import { formatIncidentChange, formatRelapse, type Relapse } from '../../messages/incidents/alerts.ts';
 import { truncateTitle } from '../../text/grammar.ts';
 import {
   buildIncidentRequest,
@@ -24,78 +15,61 @@ import {
   isUnrelatedToLastIncident,
   MAX_TITLE_LENGTH,
 } from '../incident/incidents.ts';
-import { dateFinding } from '../problems/record-entries.ts';
 import { refreshIncidentCards } from '../problems/record-probe.ts';
 import { updateIncidentRecord } from '../problems/stored-incident-record.ts';
+import { loadRecord } from '../problems/stored-record.ts';
 import { loadPackaging } from '../status/run-history.ts';
-import {
-  buildEntry,
-  buildPayload,
-  listNotificationAddresses,
-  publishEntries,
-  publishInChannel,
-  showIncident,
-} from './post-entries.ts';
+import { buildAlertEntries, listAudibleAlerts, type Trouble } from './alert-entries.ts';
+import { listNotificationAddresses, publishEntries, publishInChannel, showIncident } from './post-entries.ts';
 import type { WatchDeps } from './watch-deps.ts';
 
 const ACTOR = 'lockstep';
-const MAX_EVIDENCE_LENGTH = 2_000;
-const MAX_EVIDENCE_LINES = 6;
-
-type Trouble = Extract<WatchNotification, { readonly kind: 'trouble' }>;
 
 export async function publishAlert(deps: WatchDeps, cluster: ClusterConfig, notification: Trouble): Promise<void> {
+  const { alerts, shared, badSince } = notification;
   const pkg = await loadPackaging(deps.store, cluster.name);
   const before = await deps.store.findOpenIncident(cluster.name);
+  const stored = await loadRecord(deps.store, cluster.name);
+  const { problems } = stored.record;
+  const worst = alerts.find((alert) => !isExplainedAlert(alert, problems)) ?? alerts[0];
+  if (worst === undefined) return;
+  const title = formatFindingName(worst.finding, pkg);
+  const outage = stored.headline?.isApiDown === true ? stored.headline.text : undefined;
+  const headline = outage ?? title;
   const details: IncidentDetails = {
-    title: formatAlertTitle(notification, pkg),
+    title,
     severity: getIncidentSeverity(notification),
     origin: 'watch',
-    because: { findings: notification.alerts.map(({ kind }) => kind), since: notification.badSince },
+    because: { findings: alerts.map(({ kind }) => kind), since: badSince, headline },
     isUnrelated: await isUnrelatedToLastIncident(deps.store, cluster.name, notification.problems),
   };
-  const { shared } = notification;
   const isFollower = shared !== undefined && shared.lead !== cluster.name;
   if (!isFollower) await showIncident(deps, cluster);
   const joined = notification.isNew ? await openIncident(deps, cluster, details, notification) : before;
-  const incident = joined === null ? null : await escalateIncident(deps, joined, details);
-  // An incident that opens, reopens or escalates mentions people itself.
+  const incident = joined === null ? null : await escalateIncident(deps, joined, details.severity, headline);
+  // The card of a new incident mentions people, and so does the line that reports a reopening or an escalation.
   const isUnchanged = incident !== null && incident.state === before?.state && incident.severity === before.severity;
-  const interval = { at: notification.badSince, since: notification.lastGood };
   const run = await deps.store.findActiveRun(cluster.name);
-  const ownRun = isUnchanged && run?.incident === incident.id ? run : null;
-  const implied = notification.alerts.map((alert) => isImplied(alert, notification, ownRun));
-  const callingIndex = notification.isNew && isUnchanged ? implied.indexOf(false) : -1;
-  if (callingIndex !== -1) await requireNewAcknowledgment(deps, cluster.name);
-  const entries = notification.alerts.map((alert, index): NewTimelineEntry => {
-    const { finding } = alert;
-    const lead = index === 0 ? notification : { ...notification, isFlapping: false };
-    const payload: WatchEvent = {
-      ...buildPayload('trouble', alert),
-      since: notification.badSince,
-      ...(getFindingTraits(alert.kind).watch !== 'urgent' && { brief: formatBriefAlert(alert, lead, pkg) }),
-      ...(index === callingIndex && { mentions: true }),
-      ...(implied[index] === true && { isImplied: true }),
-    };
-    return {
-      ...buildEntry(cluster, incident, payload, formatAlert(alert, { ...lead, shared: undefined }, pkg)),
-      // During a longer incident, log lines can be from an earlier outage.
-      ...(before === null ? dateFinding(finding, interval) : { happenedAt: interval.at }),
-      finding: alert.kind,
-      members: alert.members,
-      evidence: formatEvidenceLines(finding, pkg),
-    };
-  });
-  await publishEntries(deps, cluster, entries);
+  const audible = listAudibleAlerts(notification, isUnchanged && run?.incident === incident.id ? run : null);
+  const calls = notification.isNew && isUnchanged && audible.length > 0;
+  if (calls) await requireNewAcknowledgment(deps, cluster.name);
+  const relapse = incident && findRelapse(before, incident, { hasCalled: calls });
+  const hasChanged = incident !== null && (relapse === 'reopened' || relapse === 'escalated');
+  const change = hasChanged ? formatIncidentChange(incident, relapse, outage) : undefined;
+  const context = { cluster, incident, problems, headline, audible, isFirst: before === null, change, calls };
+  await publishEntries(deps, cluster, buildAlertEntries(notification, context, pkg));
   if (incident === null) return;
   // A card that shows a run offers Acknowledge only after a call that the run does not answer.
-  if (callingIndex !== -1) await refreshIncidentCards(deps.store, cluster.name);
+  if (calls) await refreshIncidentCards(deps.store, cluster.name);
   if (isFollower) return inheritAcknowledgment(deps, incident, shared);
-  const relapse = findRelapse(before, incident, { hasCalled: callingIndex !== -1 });
   if (relapse === null) return;
   // The incident's card may have scrolled out of sight, and an edit notifies nobody.
-  const line = formatRelapse(incident, relapse, details.title);
-  await publishInChannel(deps, cluster, { code: 'relapse', since: interval.at }, line);
+  await publishInChannel(
+    deps,
+    cluster,
+    { code: 'relapse', since: badSince },
+    formatRelapse(incident, relapse, headline),
+  );
 }
 
 /** Returns what the channel must hear of an incident that it knows already. `before` is the unresolved incident. */
@@ -129,20 +103,6 @@ async function inheritAcknowledgment(
   await deps.store.changeIncident({ incident: id, change: { kind: 'acknowledge' }, attribution });
 }
 
-/** Whether the first alert, or the pause of the incident's run, already says what this alert would. */
-function isImplied(alert: Alert, { alerts: [first], isNew }: Trouble, run: Run | null): boolean {
-  // A pause mentions nobody, so a member that worked before must still call people. None did before a quorum recovery.
-  const wasOut = !isNew || run?.strategy === 'recover-quorum';
-  if (wasOut && isStoppedForPausedRun(alert.finding, run)) return true;
-  if (first === undefined || alert === first) return false;
-  const { kind, members, next } = alert;
-  // The step of the first alert, such as a lost quorum, is to bring these very hosts back.
-  if (kind === 'member-unreachable') return next !== null && next === first.next;
-  // A member that is known to be down cannot be read.
-  const isUnread = getFindingTraits(kind).inconclusive === true && first.kind === 'daemon-down';
-  return isUnread && members.every((member) => first.members.includes(member));
-}
-
 /** Opens, joins or reopens an incident. Returns null if the cluster has no channel to post it in. */
 async function openIncident(
   deps: WatchDeps,
@@ -169,17 +129,15 @@ async function openIncident(
   return incident;
 }
 
-/**
- * Raises the severity of an open incident if a new alert is more severe. That makes it unacknowledged, and its timeline
- * entry mentions the users in the cluster's `notify` setting again.
- */
+/** Raises the severity of an open incident if a new alert is more severe, which makes it unacknowledged. */
 async function escalateIncident(
   deps: WatchDeps,
   incident: Incident,
-  { title, severity }: IncidentDetails,
+  severity: IncidentSeverity,
+  headline: string,
 ): Promise<Incident> {
   if (!isMoreSevere(severity, incident.severity)) return incident;
-  const change = { kind: 'worsen', severity, why: truncateTitle(title, MAX_TITLE_LENGTH) } as const;
+  const change = { kind: 'worsen', severity, why: truncateTitle(headline, MAX_TITLE_LENGTH) } as const;
   const moment = { at: deps.clock.nowMs(), by: ACTOR };
   const changed = await deps.store.changeIncident({ incident: incident.id, change, attribution: moment });
   return changed.incident;
@@ -190,11 +148,4 @@ function getIncidentSeverity({ alerts, anyServes }: Trouble): IncidentSeverity {
   const isHostDown = listDownHosts({ findings: alerts.map(({ finding }) => finding) }).length > 0;
   const areSeveralOut = new Set(alerts.flatMap(({ members }) => members)).size > 1;
   return isHostDown || areSeveralOut || alerts.some(({ severity }) => severity === 'critical') ? 'major' : 'minor';
-}
-
-function formatEvidenceLines({ evidence }: Finding, pkg: Packaging): string | null {
-  const lines = evidence
-    .slice(0, MAX_EVIDENCE_LINES)
-    .map((one) => `${one.member} [${formatEvidenceSource(one, pkg)}] ${formatEvidence(one, pkg)}`);
-  return lines.length === 0 ? null : truncate(lines.join('\n'), MAX_EVIDENCE_LENGTH);
 }

@@ -11,20 +11,19 @@ import type { WatchEvent } from '../../domain/timeline/event-payloads.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
 import { isAcceptable, nameWarnings } from '../../domain/problems/acceptance.ts';
+import type { Run } from '../../domain/run/run.ts';
+import { listAffectedMembers } from '../../domain/run/steps.ts';
+import { MINUTE_MS } from '../../domain/time/units.ts';
 import type { NewTimelineEntry } from '../../domain/timeline/timeline.ts';
 import type { Alert } from '../../domain/watch/assessment.ts';
 import type { WatchNotification } from '../../domain/watch/notifications.ts';
 import { formatUnchecked } from '../../messages/cards/status.ts';
-import { formatFindingCause, formatPlainFindingTitle } from '../../advice/finding-advice.ts';
+import { formatFindingText } from '../../advice/finding-advice.ts';
 import { formatBriefStep } from '../../messages/remediation-steps.ts';
-import {
-  formatAlertMitigated,
-  formatAlertResolved,
-  formatEarlyWarning,
-  formatPartialRecovery,
-  formatRepair,
-} from '../../messages/watch.ts';
-import { joinSentences, splitSentences } from '../../text/grammar.ts';
+import { formatAlertMitigated, formatAlertResolved, formatPartialRecovery } from '../../messages/incidents/endings.ts';
+import { formatEarlyWarning, formatUpdateOffer } from '../../messages/watch.ts';
+import { isExplainedAlert } from '../../domain/problems/symptoms.ts';
+import { joinSentences, splitSentences, toSentence } from '../../text/grammar.ts';
 import { loadIncidentRecord } from '../problems/stored-incident-record.ts';
 import { loadRecord } from '../problems/stored-record.ts';
 import { withdrawRepairPlan } from '../run/pending-approvals.ts';
@@ -76,16 +75,20 @@ async function publishWarnings(
   const pkg = await loadPackaging(deps.store, cluster.name);
   const open = await deps.store.findOpenIncident(cluster.name);
   const now = deps.clock.nowMs();
+  const { problems } = (await loadRecord(deps.store, cluster.name)).record;
   const entries = warnings.map((warning): NewTimelineEntry => {
     const code = findLastCommand(warning.next)?.name === 'upgrade' ? 'offer' : 'warning';
     const { severity } = warning.finding;
     const acceptable = warning.conditions.filter(
       (one) => one.level === 'warning' && isAcceptable({ ...one, severity }),
     );
+    const brief = code === 'offer' ? formatUpdateOffer(cluster.name, warning, pkg) : undefined;
     const payload: WatchEvent = {
       ...(isNote(warning) ? { code } : buildPayload(code, warning)),
       since,
       ...(warning.severity === 'info' ? { isInformational: true } : buildWarningCard(cluster, warning, pkg)),
+      ...(brief && { brief }),
+      ...(isExplainedAlert(warning, problems) && { isImplied: true }),
       ...(acceptable.length > 0 && {
         acceptable: nameWarnings(acceptable)
           .slice(0, 2)
@@ -105,10 +108,11 @@ async function publishWarnings(
 function buildWarningCard({ name }: ClusterConfig, { finding, next }: Alert, pkg: Packaging): Pick<WatchEvent, 'card'> {
   if (next === null) return {};
   const command = findPerformingCommand(next);
+  const { name: title, details, cause } = formatFindingText(finding, pkg);
   return {
     card: {
-      headline: `${name}: ${formatPlainFindingTitle(finding, pkg)}`,
-      cause: splitSentences(formatFindingCause(finding, pkg))[0] ?? '',
+      headline: `${name}: ${title}`,
+      cause: joinSentences(details === undefined ? null : toSentence(details), splitSentences(cause)[0] ?? null),
       step: formatBriefStep(next, pkg),
       command: command === null ? `explain ${name}` : formatNextCommand(command),
     },
@@ -118,17 +122,29 @@ function buildWarningCard({ name }: ClusterConfig, { finding, next }: Alert, pkg
 async function publishReturn(
   deps: WatchDeps,
   cluster: ClusterConfig,
-  { members, titles, goodSince }: NotificationOfKind<'back'>,
+  notification: NotificationOfKind<'back'>,
 ): Promise<void> {
-  // A member that was removed from the cluster has not returned.
+  const { members, titles, goodSince } = notification;
+  const [run] = await deps.store.listRuns({ cluster: cluster.name, limit: 1 });
+  // The end of a run names the members that it has brought back. A member that was removed has not returned.
+  const reported =
+    run !== undefined && hasReportedReturn(run, goodSince) ? listAffectedMembers(run, 'await-ready') : [];
   const online = Object.entries((await loadRecord(deps.store, cluster.name)).members?.states ?? {}).flatMap(
-    ([member, state]) => (state === 'serving' && members.includes(member) ? member : []),
+    ([member, state]) =>
+      state === 'serving' && members.includes(member) && !reported.some((one) => one === member) ? member : [],
   );
   if (online.length + titles.length === 0) return;
   const prefix = (await deps.store.findOpenIncident(cluster.name)) === null ? `${cluster.name}: ` : '';
-  const line = `${prefix}${formatPartialRecovery(online, titles)}`;
+  const line = `${prefix}${formatPartialRecovery(online, notification)}`;
   const entry = buildEntry(cluster, null, { code: 'over', since: goodSince }, line);
   await publishEntries(deps, cluster, [{ ...entry, happenedAt: goodSince }]);
+}
+
+/** Monitoring sees what a run has repaired within this time. */
+const RUN_ECHO_MS = 2 * MINUTE_MS;
+
+function hasReportedReturn({ state, incident, endedAt }: Run, goodSince: number): boolean {
+  return state === 'succeeded' && incident !== null && Math.abs(goodSince - (endedAt ?? 0)) <= RUN_ECHO_MS;
 }
 
 /** An incident that is left to users only gets a note. */
@@ -160,7 +176,7 @@ async function publishAllClear(
   const runs = await deps.store.listRuns({ cluster: cluster.name, limit: RECENT_RUNS });
   const rows = listProblemRows(owned, runs.toReversed(), deps.clock.nowMs());
   const summary = joinSentences(
-    formatAlertResolved(notification, formatRepair(rows)),
+    formatAlertResolved(notification, rows),
     ...notification.unchecked.map(formatUnchecked),
   );
   if (!owned.isLeftToUsers) {

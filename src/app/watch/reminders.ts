@@ -62,8 +62,9 @@ export async function remindOfAlert(deps: WatchDeps, cluster: ClusterConfig): Pr
 
   const now = clock.nowMs();
   if (!isDue(call, await listRemindersSince(store, call, configs), now)) return;
-  const { record } = await loadRecord(store, cluster.name);
-  const titles = selectProblems(await loadIncidentRecord(store, incident), record).map(({ title }) => title);
+  const { record, headline } = await loadRecord(store, cluster.name);
+  const problems = selectProblems(await loadIncidentRecord(store, incident), record);
+  const titles = [...(headline?.isApiDown === true ? [headline.text] : []), ...problems.map(({ title }) => title)];
   const text = formatAlertReminder(incident, waiting, titles, Math.max(0, now - call.recordedAt));
   await post(deps, cluster, {
     ...buildOwnEntry(cluster.name, 'watch-said', now, text),

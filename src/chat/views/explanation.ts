@@ -21,7 +21,8 @@ import { getDiagnosisTone } from './status.ts';
 import type { ActiveRun } from '../../domain/plan/actions.ts';
 import { formatActiveRun } from '../../messages/actions.ts';
 import { EXPLANATION_CARD, STATUS_CARD } from '../../messages/cards/status.ts';
-import { formatStepOrder, REMEDIATION_CARD } from '../../messages/remediation-steps.ts';
+import { listCauseFindings } from '../../domain/problems/symptoms.ts';
+import { formatStepTitle, REMEDIATION_CARD } from '../../messages/remediation-steps.ts';
 import { getUrgency } from '../../domain/finding/checks.ts';
 import type { Triage } from '../../domain/remediation/triage.ts';
 import { getPackaging, type Packaging } from '../../domain/observation/packaging.ts';
@@ -76,9 +77,10 @@ export function explanationMessage(
   // The title of an advisory already says that the cluster is otherwise healthy.
   const showsHealthy = !isOnlyPaused && diagnosis.findings.length === 1;
   const findings = diagnosis.findings.filter(({ kind }) => showsHealthy || !isHealthyKind(kind));
-  const [worst] = findings;
+  const causes = listCauseFindings(diagnosis);
+  const worst = findings.find((finding) => causes.includes(finding));
   const steps = diagnosis.remediation.slice(0, MAX_LISTED_STEPS);
-  const owners = steps.map((_, index) => findOwner(diagnosis.remediation.slice(index)) ?? worst);
+  const owners = steps.map((_, index) => findOwner(diagnosis.remediation.slice(index), causes) ?? worst);
   const withSteps = [...new Set(owners)].filter((owner) => owner !== undefined);
   const leading = withSteps.length > 0 || isOnlyPaused ? withSteps : findings.slice(0, 1);
   const paused = isOnlyPaused ? STATUS_CARD.runPaused() : null;
@@ -116,16 +118,19 @@ export function explanationMessage(
 const MAX_LISTED_STEPS = 6;
 
 /** A step that resolves no finding stands under that of the next step, which needs it. */
-function findOwner(steps: readonly RemediationStep[]): Finding | undefined {
-  return steps.flatMap(({ findings }) => findings)[0];
+function findOwner(steps: readonly RemediationStep[], causes: readonly Finding[]): Finding | undefined {
+  const own = steps.find(({ findings }) => findings.length > 0)?.findings ?? [];
+  return own.find((finding) => causes.includes(finding)) ?? own[0];
 }
 
 /** Gives the order of the steps, which stand under different findings. */
 function orderBlocks(steps: readonly RemediationStep[], pkg: Packaging): readonly Block[] {
   const required = steps.slice(0, MAX_LISTED_STEPS).filter(({ isOptional }) => !isOptional);
-  const order = formatStepOrder(required, pkg);
+  const titles = [...new Set(required.map((step) => formatStepTitle(step, pkg)))];
+  const order =
+    titles.length < 2 ? [] : [REMEDIATION_CARD.order(), ...titles.map((title, index) => `${index + 1}. ${title}`)];
   const more = steps.length - MAX_LISTED_STEPS;
-  return [...(order === null ? [] : [text(order)]), ...(more > 0 ? [note(REMEDIATION_CARD.moreSteps(more))] : [])];
+  return [...order.map((line) => text(line)), ...(more > 0 ? [note(REMEDIATION_CARD.moreSteps(more))] : [])];
 }
 
 function findingHeading(finding: Finding, pkg: Packaging, prefix = ''): Block {

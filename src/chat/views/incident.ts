@@ -5,25 +5,25 @@ import type { InstanceImpact } from '../../domain/cluster/impact.ts';
 import { formatImpact, formatPastImpact } from '../../messages/impact.ts';
 import type { IncidentData, IncidentsData } from '../../json/data.ts';
 import { assertNever } from '../../domain/common/assert-never.ts';
-import type { IncidentRecord } from '../../domain/incident/incident-record.ts';
+import { type IncidentRecord, listOpenProblems } from '../../domain/incident/incident-record.ts';
 import type { OpenProblem } from '../../domain/problems/record.ts';
 import { groupBy } from '../../domain/common/group-by.ts';
 import { hasUserTitle, type Incident, type Attribution } from '../../domain/incident/incident.ts';
 import { isPending, type Run } from '../../domain/run/run.ts';
-import { truncateSentences, truncateTitle } from '../../text/grammar.ts';
+import { joinSentences, toSentence, truncateSentences } from '../../text/grammar.ts';
 import { heading, message, nextCommand, note, table, text, type Part, strong } from '../build.ts';
 import type { Action, Block, Message, Tone } from '../message.ts';
-import { clockTime } from '../../messages/cards/values.ts';
-import { isoTime, shortTime } from '../../text/time.ts';
-import { formatOutageHeadline, isOffline } from '../../messages/cards/headline.ts';
-import type { MemberStateEntry } from '../../domain/diagnosis/member-states.ts';
+import { clockTime, isoTime } from '../../text/time.ts';
+import type { Headline } from '../../messages/cards/headline.ts';
+import { listProblemLines, omitNamedInstances, type ProblemText } from '../../messages/cards/problem-lines.ts';
+import { toProblemKey } from '../../domain/observation/known-problems.ts';
+import { FLAPPING_STARTS } from '../../domain/watch/notice-lifecycle.ts';
 import { approvalCardBlocks, getPlanTone, type PlanView } from './plan.ts';
 import { formatRunHeadline } from '../../messages/cards/run.ts';
 import { progressBlocks, getRunTone } from './run.ts';
 import { formatIncidentsTitle, INCIDENT_CARD } from '../../messages/cards/incident.ts';
-import type { Packaging } from '../../domain/observation/packaging.ts';
 import { SHARED_OUTAGE } from '../../messages/shared-outage.ts';
-import { REMEDIATION_CARD } from '../../messages/remediation-steps.ts';
+import { formatLaterSteps, REMEDIATION_CARD } from '../../messages/remediation-steps.ts';
 import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
 import type { SharedOutage } from '../../domain/watch/shared-outage.ts';
 
@@ -63,16 +63,21 @@ function toIsoTime(event: Attribution | null): string | null {
   return event === null ? null : isoTime(event.at);
 }
 
+interface NextSteps {
+  readonly title: string;
+  readonly later?: readonly string[] | undefined;
+  /** The label of the button that plans the first step, or that shows its commands. */
+  readonly button?: { readonly label: string; readonly isRepair: boolean } | undefined;
+}
+
 export interface IncidentView {
   readonly incident: Incident;
-  /** The incident's first title, which an escalation replaces. */
-  readonly openedFor?: string | undefined;
-  /** The state of each member at the last probe. Empty before the first probe. */
-  readonly memberStates: readonly MemberStateEntry[];
+  /** The cluster's headline at the last probe. Absent if that probe is outdated, or found no problem. */
+  readonly headline?: Headline | undefined;
   /** The open problems at the last probe, worst first. Empty if that probe is outdated. */
   readonly problems: readonly OpenProblem[];
-  /** The title of the step that `status` would show. */
-  readonly nextStep?: string | undefined;
+  /** The titles of the steps that `status` would show. */
+  readonly next?: NextSteps | undefined;
   readonly latestNote?: TimelineEntry | undefined;
   /** The run that ended shortly before the incident opened. */
   readonly precededBy?: Run | undefined;
@@ -96,21 +101,20 @@ export interface IncidentView {
  * Builds the incident card: what is wrong, who leads the incident and who must act. The card is edited in place, and
  * its thread has the details.
  */
-export function incidentMessage(view: IncidentView, pkg: Packaging): Message {
+export function incidentMessage(view: IncidentView): Message {
   const { incident, run, actions } = view;
   if (view.shared !== undefined && run === null) return sharedOutageMessage(view, view.shared);
-  const headline = formatIncidentHeadline(view, pkg);
-  const title = `${incident.cluster}: ${headline}`;
+  const title = `${incident.cluster}: ${formatIncidentHeadline(view)}`;
   return message(
     title,
     getCardTone(view),
     [
       heading(title),
-      ...descriptionBlocks(view, headline, pkg),
+      ...descriptionBlocks(view),
       ...handoverBlocks(view),
       ...(run === null || isPending(run) ? [] : progressBlocks(run, view.now, MAX_EXPLANATION_LINES)),
       ...(view.plan === null ? [] : approvalCardBlocks(view.plan)),
-      ...(view.nextStep === undefined ? [] : [stepBlock(view.nextStep)]),
+      ...nowBlocks(view),
       ...footerBlocks(view),
     ],
     actions,
@@ -122,7 +126,7 @@ function sharedOutageMessage(view: IncidentView, outage: SharedOutage): Message 
   const blocks = [
     heading(title),
     text(SHARED_OUTAGE.scope(outage)),
-    stepBlock(SHARED_OUTAGE.step(outage)),
+    text(strong(REMEDIATION_CARD.now()), `${SHARED_OUTAGE.step(outage)}.`),
     ...footerBlocks(view),
   ];
   return message(title, getTone(view.incident), blocks, view.actions);
@@ -137,83 +141,102 @@ function handoverBlocks({ incident, run, precededBy, latestNote }: IncidentView)
   ];
 }
 
-function stepBlock(title: string): Block {
-  return text(strong(REMEDIATION_CARD.now()), `${title}.`);
+/** A card that shows a run has that run's line instead. */
+function nowBlocks(view: IncidentView): readonly Block[] {
+  const { incident, run, next } = view;
+  if (run !== null || incident.state === 'resolved') return [];
+  const advice =
+    next === undefined
+      ? formatIdleAdvice(view)
+      : joinSentences(INCIDENT_CARD.step(next.title, next.button), formatLaterSteps(next.later ?? []));
+  return [text(strong(REMEDIATION_CARD.now()), advice)];
 }
 
-function formatIncidentHeadline(view: IncidentView, pkg: Packaging): string {
-  const { incident, run } = view;
+function formatIdleAdvice({ owned, problems, impact }: IncidentView): string {
+  if (owned.isLeftToUsers || owned.problems.length === 0) return INCIDENT_CARD.resolveYourself();
+  if (problems.length > 0 || (impact !== null && impact.down.count > 0)) return INCIDENT_CARD.checkStatus();
+  return INCIDENT_CARD.awaitConfirmation({ isFlapping: countOccurrences(owned) >= FLAPPING_STARTS });
+}
+
+/** Returns how often the most frequent of the incident's problems has occurred. */
+function countOccurrences({ problems }: IncidentRecord): number {
+  return groupBy(problems, toProblemKey).reduce((most, { length }) => Math.max(most, length), 0);
+}
+
+function formatIncidentHeadline(view: IncidentView): string {
+  const { incident, run, owned, problems } = view;
   if (run !== null) return formatRunHeadline(run);
   if (incident.state === 'resolved') return INCIDENT_CARD.resolved(incident);
   // A user can mark an incident as mitigated while its alert still fires.
-  const isPremature = incident.mitigated?.by !== 'lockstep' && view.problems.some(({ isAlert }) => isAlert);
+  const isPremature = incident.mitigated?.by !== 'lockstep' && problems.some(({ isAlert }) => isAlert);
   if (incident.state === 'mitigated' && !isPremature) return INCIDENT_CARD.mitigated(incident);
-  const problem = hasUserTitle(incident) ? incident.title : (view.problems[0]?.title ?? incident.title);
-  const headline = formatOutage(view, pkg) ?? truncateSentences(problem, MAX_HEADLINE_LENGTH);
-  return incident.lead === null ? INCIDENT_CARD.unassigned(headline) : headline;
+  const headline = selectHeadline(view);
+  if (hasUserTitle(incident) && headline?.isApiDown !== true)
+    return truncateSentences(incident.title, MAX_HEADLINE_LENGTH);
+  const hasEnded = owned.problems.length > 0 && listOpenProblems(owned).length === 0;
+  if (hasEnded && !problems.some(({ isAlert }) => isAlert)) return INCIDENT_CARD.ending();
+  return headline?.text ?? truncateSentences(incident.title, MAX_HEADLINE_LENGTH);
 }
 
-/** If members only fail to respond, the findings know more than their states do, such as that a host is down. */
-function formatOutage({ memberStates }: IncidentView, pkg: Packaging): string | null {
-  return memberStates.some(isOffline) ? formatOutageHeadline(memberStates, pkg) : null;
+/** The cluster's headline can be about an outage that a user has dismissed, which is not this incident's. */
+function selectHeadline({ headline, owned, problems: [worst] }: IncidentView): Headline | undefined {
+  if (headline?.isApiDown === true) return headline;
+  if (worst === undefined) return undefined;
+  const isOwn = headline !== undefined && Object.keys(owned.dismissed).length === 0 && worst.lastSeenAt === null;
+  return isOwn ? headline : { text: formatProblem(worst).title, isApiDown: false };
 }
 
 /** Maximum length of the incident title in the headline, in characters. A longer title is repeated in the body. */
 const MAX_HEADLINE_LENGTH = 90;
-/** Maximum length of the problem description, in characters: about four lines on a phone. */
-const MAX_DESCRIPTION_LENGTH = 170;
+/** Maximum length of the incident title in the body, in characters: about four lines on a phone. */
+const MAX_TITLE_LENGTH = 170;
 /** Maximum lines of a run's explanation on the incident card. The run's own card in the thread shows more. */
 const MAX_EXPLANATION_LINES = 3;
 
-/** The other problems are counted. */
-const MAX_PROBLEMS = 4;
-const MAX_PROBLEM_LENGTH = 90;
-
 /**
- * Lists the open problems, the one that the incident began with if that differs, and the affected instances. It omits
- * what the headline says. Once a run has started, the problems make room for its progress.
+ * Lists the open problems and the affected instances, and omits what the heading says. Once a run has started, the
+ * cluster's headline stands for the problems, to make room for the run's progress.
  */
-function descriptionBlocks(view: IncidentView, headline: string, pkg: Packaging): readonly Block[] {
-  const { incident, run, problems, impact, owned } = view;
-  const openedFor = hasUserTitle(incident) ? incident.title : (view.openedFor ?? incident.title);
+function descriptionBlocks(view: IncidentView): readonly Block[] {
+  const { incident, run, impact, owned } = view;
+  const shown = formatIncidentHeadline(view);
   const hasStarted = run !== null && !isPending(run);
-  // A plan that gives members up is long, and its worst problem says more than the members' states.
-  const isLongPlan = view.plan !== null && problems.length > 0 && declaresDead(view.plan.plan.strategy);
-  const outage = isLongPlan ? null : formatOutage(view, pkg);
-  const listed = hasStarted
-    ? []
-    : listProblemLines(isLongPlan ? problems.slice(0, 1) : problems).filter((line) => !headline.includes(line));
-  const current = [...(outage === null || headline.includes(outage) ? [] : [outage]), ...listed];
-  const isTitleShown =
-    run !== null || problems.some(({ title }) => title === openedFor) || headline.includes(openedFor);
-  const instances = incident.state === 'resolved' ? formatPastImpact(owned, view.runs) : impact && formatImpact(impact);
+  const listed = hasStarted ? view.problems.filter(({ title }) => title === view.headline?.text) : view.problems;
+  const lines = hasStarted ? listOutageLine(view) : listCurrentLines(view, shown);
+  const isTitleNeeded =
+    shown !== incident.title && (hasUserTitle(incident) || (run === null && view.problems.length === 0));
+  const instances =
+    incident.state === 'resolved'
+      ? formatPastImpact(owned, view.runs)
+      : impact && formatImpact(omitNamedInstances(impact, listed));
+  const title = hasUserTitle(incident) ? incident.title : INCIDENT_CARD.pastProblem(incident.title);
   return [
-    ...(listed.length > 1
-      ? fitProblems(listed)
-      : [truncateSentences(current.map(endSentence).join(' '), MAX_DESCRIPTION_LENGTH)]),
-    isTitleShown
-      ? ''
-      : truncateSentences(incident.isRetitled ? openedFor : INCIDENT_CARD.openedFor(openedFor), MAX_DESCRIPTION_LENGTH),
-    incident.resolved === null || incident.mitigated === null ? '' : INCIDENT_CARD.mitigation(incident),
-    instances ?? '',
-  ].flatMap((line) => (line === '' ? [] : [text(line)]));
+    ...(isTitleNeeded ? [truncateSentences(title, MAX_TITLE_LENGTH)] : []),
+    ...lines,
+    ...(incident.resolved === null || incident.mitigated === null ? [] : [INCIDENT_CARD.mitigation(incident)]),
+    ...(instances === null ? [] : [instances]),
+  ].map((line) => text(line));
 }
 
-function listProblemLines(problems: readonly OpenProblem[]): readonly string[] {
-  return groupBy(problems, ({ title }) => title).map((group) => {
-    const title = group[0]?.title ?? '';
-    return group.every(({ lastSeenAt }) => lastSeenAt !== null) ? INCIDENT_CARD.unverified(title) : title;
-  });
+function listOutageLine(view: IncidentView): readonly string[] {
+  const isOut = view.problems.some(({ isAlert, lastSeenAt }) => isAlert && lastSeenAt === null);
+  const headline = isOut ? selectHeadline(view) : undefined;
+  return headline === undefined ? [] : [toSentence(headline.text)];
 }
 
-function fitProblems(lines: readonly string[]): readonly string[] {
-  const shown = lines.length > MAX_PROBLEMS ? lines.slice(0, MAX_PROBLEMS - 1) : lines;
-  const more = shown.length < lines.length ? [INCIDENT_CARD.moreProblems(lines.length - shown.length)] : [];
-  return [...shown.map((line) => truncateTitle(line, MAX_PROBLEM_LENGTH)), ...more].map((line) => `• ${line}`);
+function listCurrentLines(view: IncidentView, shown: string): readonly string[] {
+  const { problems, plan } = view;
+  const headline = selectHeadline(view);
+  // A plan that gives members up is long, and leaves room only for the worst problem.
+  const listed = plan !== null && declaresDead(plan.plan.strategy) ? problems.slice(0, 1) : problems;
+  const texts = listed.map(formatProblem);
+  if (headline?.text === shown) return listProblemLines(headline, texts);
+  const lines = listProblemLines({ text: shown }, texts);
+  return headline?.isApiDown === true ? [toSentence(headline.text), ...lines] : lines;
 }
 
-function endSentence(line: string): string {
-  return `${line.replace(/\.$/, '')}.`;
+function formatProblem({ title, details, lastSeenAt }: OpenProblem): ProblemText {
+  return lastSeenAt === null ? { title, details } : { title: INCIDENT_CARD.unverified(title) };
 }
 
 /** Builds the resolution summary, if there is one, and the footer: the IDs, severity, opening time and lead. */
@@ -263,7 +286,7 @@ export function incidentsMessage(
         each.cluster,
         each.state,
         each.severity,
-        shortTime(each.opened.at),
+        clockTime(each.opened.at),
         toDisplayName(each.lead ?? ''),
         each.title,
       ]),

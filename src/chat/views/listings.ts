@@ -27,7 +27,7 @@ import {
 } from '../../messages/cards/listings.ts';
 import { DAEMON_LABELS, orUnknown } from '../../messages/cards/values.ts';
 import { clockTime, isoTime } from '../../text/time.ts';
-import { MEMBER_TABLE } from '../../messages/cards/status.ts';
+import { CONDITION_LABELS } from '../../messages/cards/status.ts';
 import { listTruncated, shortVersion } from '../../text/grammar.ts';
 import { heading, message, nextStepBlock, note, table, text } from '../build.ts';
 import type { Action, Block, Message, Tone } from '../message.ts';
@@ -120,7 +120,7 @@ function formatMemberState(
   { configured, reachable, daemon, status, isHalfUpgraded }: ListedMember,
   pkg: Packaging,
 ): string {
-  if (isHalfUpgraded) return MEMBER_TABLE.halfUpgraded();
+  if (isHalfUpgraded) return CONDITION_LABELS['half-upgraded'];
   const notProbed = configured ? getMembersCard(pkg).unreachable() : getMembersCard(pkg).notConfigured();
   const own = reachable ? DAEMON_LABELS[daemon] : notProbed;
   const isRedundant = reachable && (status === 'online' || (status === 'offline' && daemon !== 'serving'));

@@ -1,64 +1,42 @@
 /**
  * Builds the member table of the status card. Members in the same state share a row, and unhealthy members come first.
  */
-import type { Packaging } from '../../domain/observation/packaging.ts';
-import type { DaemonStateData } from '../../json/data.ts';
-import type { MemberAssessment } from '../../domain/diagnosis/types.ts';
-import { getShownPhase } from '../../domain/cluster/liveness.ts';
+import { getPackaging, type Packaging } from '../../domain/observation/packaging.ts';
+import { listMemberStates, type MemberCondition } from '../../domain/diagnosis/member-states.ts';
+import type { Diagnosis, MemberAssessment } from '../../domain/diagnosis/types.ts';
 import { groupBy } from '../../domain/common/group-by.ts';
-import { DAEMON_LABELS } from '../../messages/cards/values.ts';
 import { plural, shortVersion } from '../../text/grammar.ts';
-import { MEMBER_TABLE } from '../../messages/cards/status.ts';
+import { CONDITION_LABELS, MEMBER_TABLE } from '../../messages/cards/status.ts';
 
 /** Maximum number of rows. If there are more groups, the last row summarizes the rest. */
 const MAX_ROWS = 4;
 /** Maximum length of a row's name list, in characters, before names are collapsed into ranges. */
 const MAX_NAMES_LENGTH = 16;
 
-const STATE_ORDER: readonly (DaemonStateData | 'silent')[] = [
-  'crash-looping',
-  'stopped',
-  'silent',
-  'unknown',
-  'waiting',
-  'serving',
-];
-
-/** `labels` replace the states of the members about which a finding says more. */
-export function memberRows(
-  members: readonly MemberAssessment[],
-  pkg: Packaging,
-  labels: ReadonlyMap<string, string> = new Map(),
-): readonly (readonly string[])[] {
+export function memberRows(diagnosis: Diagnosis): readonly (readonly string[])[] {
+  const { members } = diagnosis;
+  const pkg = getPackaging(diagnosis);
+  const conditions = new Map(listMemberStates(diagnosis).map(({ member, condition }) => [member, condition]));
+  const getCondition = (one?: MemberAssessment): MemberCondition => (one && conditions.get(one.member)) ?? 'unknown';
+  const formatState = (member: MemberAssessment): string => CONDITION_LABELS[getCondition(member)];
+  const getRank = (member?: MemberAssessment): number => Object.keys(CONDITION_LABELS).indexOf(getCondition(member));
   const answered = members.filter(({ reachable }) => reachable);
   const releasesDiffer = new Set(answered.map(formatRelease)).size > 1;
   const describe = (member: MemberAssessment): readonly string[] => [
-    formatState(member, labels),
+    formatState(member),
     formatExtensionCounts(member, pkg),
     ...(releasesDiffer ? [formatRelease(member)] : []),
   ];
   const buildRow = (group: readonly MemberAssessment[]): readonly string[] => {
     const [first] = group;
     if (first === undefined) return [];
-    return [formatGroupNames(group, members), ...(first.reachable ? describe(first) : [formatState(first, labels)])];
+    return [formatGroupNames(group, members), ...(first.reachable ? describe(first) : [formatState(first)])];
   };
   const groups = groupBy(members, (member) => describe(member).join('\n'));
   const rows = groups.toSorted((a, b) => getRank(a[0]) - getRank(b[0]));
   const shown = rows.length > MAX_ROWS ? rows.slice(0, MAX_ROWS - 1) : rows;
   const rest = rows.slice(shown.length).flat();
   return [...shown.map(buildRow), ...(rest.length === 0 ? [] : [MEMBER_TABLE.others(rest.length)])];
-}
-
-function formatState({ member, reachable, phase }: MemberAssessment, labels: ReadonlyMap<string, string>): string {
-  return labels.get(member) ?? (reachable ? DAEMON_LABELS[phase] : MEMBER_TABLE.noResponse());
-}
-
-function getState(member: MemberAssessment): DaemonStateData | 'silent' {
-  return member.reachable ? getShownPhase(member) : 'silent';
-}
-
-function getRank(member: MemberAssessment | undefined): number {
-  return member === undefined ? STATE_ORDER.length : STATE_ORDER.indexOf(getState(member));
 }
 
 function formatRelease({ version }: MemberAssessment): string {

@@ -2,18 +2,16 @@
 import { heading, message, mono, note, strong, text } from '../build.ts';
 import { STATUS_CARD } from '../../messages/cards/status.ts';
 import { OVERVIEW_CARD } from '../../messages/cards/overview.ts';
-import { truncateSentences, listTruncated } from '../../text/grammar.ts';
-import {
-  assessHealth,
-  listStaleEntries,
-  listMembersWithoutQuorum,
-  type Health,
-} from '../../domain/diagnosis/health.ts';
+import { listTruncated } from '../../text/grammar.ts';
+import { assessHealth, listStaleEntries, type Health } from '../../domain/diagnosis/health.ts';
 import { getPackaging } from '../../domain/observation/packaging.ts';
-import { isOutOfService, isReady } from '../../domain/cluster/liveness.ts';
+import { isOutOfService } from '../../domain/cluster/liveness.ts';
 import { parseReleaseVersion } from '../../domain/observation/release.ts';
 import { listAccepted, listUnaccepted } from '../../domain/problems/acceptance.ts';
-import { formatPlainFindingTitle } from '../../advice/finding-advice.ts';
+import { isServing, listMemberStates } from '../../domain/diagnosis/member-states.ts';
+import { listCauseFindings } from '../../domain/problems/symptoms.ts';
+import { findHeadline } from '../../messages/cards/headline.ts';
+import { formatFindingName } from '../../advice/finding-advice.ts';
 import { getUrgency } from '../../domain/finding/checks.ts';
 import type { Tone, Block, Message, Action } from '../message.ts';
 import type { Incident } from '../../domain/incident/incident.ts';
@@ -53,7 +51,6 @@ const TONES: Readonly<Record<Health, Tone>> = { critical: 'danger', unknown: 'da
 const MAX_UNFOLDED = 10;
 /** This many rows fit into a message on both platforms. */
 const MAX_ROWS = 15;
-const MAX_PROBLEM_LENGTH = 110;
 
 export function toOverviewRow(
   cluster: string,
@@ -100,10 +97,13 @@ export function toFailedRow(cluster: string): OverviewRow {
 }
 
 function listProblems(diagnosis: Triage): readonly string[] {
-  const [worst, ...others] = diagnosis.findings.filter((finding) => getUrgency(finding) !== 'info');
-  if (worst === undefined) return [];
-  const title = truncateSentences(formatPlainFindingTitle(worst, getPackaging(diagnosis)), MAX_PROBLEM_LENGTH);
-  return others.length === 0 ? [title] : [title, STATUS_CARD.moreFindings(others.length)];
+  const headline = findHeadline(diagnosis)?.text;
+  if (headline === undefined) return [];
+  const names = listCauseFindings(diagnosis)
+    .filter((finding) => getUrgency(finding) !== 'info')
+    .map((finding) => formatFindingName(finding, getPackaging(diagnosis)));
+  const others = names.filter((name) => name !== headline);
+  return [headline, ...(others.length > 1 ? [STATUS_CARD.moreFindings(others.length)] : others)];
 }
 
 function listCurrent(diagnosis: Triage): Triage['members'] {
@@ -111,9 +111,9 @@ function listCurrent(diagnosis: Triage): Triage['members'] {
 }
 
 function listOnline(diagnosis: Triage): Triage['members'] {
-  const leaderless = listMembersWithoutQuorum(diagnosis);
+  const serving = listMemberStates(diagnosis).filter(isServing);
   return listCurrent(diagnosis).filter(
-    (one) => isReady(one) && !isOutOfService(one) && !leaderless.includes(one.member),
+    (one) => !isOutOfService(one) && serving.some(({ member }) => member === one.member),
   );
 }
 

@@ -30,7 +30,7 @@ import {
 } from '../../messages/cards/plan.ts';
 import { formatStrategySummary } from '../../messages/cards/values.ts';
 import { isoTime, formatMinutes, formatWindowTime, clockTime } from '../../text/time.ts';
-import { listAll, truncateTitle } from '../../text/grammar.ts';
+import { listAll, toSentence, truncateTitle } from '../../text/grammar.ts';
 import { formatPlan } from '../../messages/plans/index.ts';
 import { formatCommandNote, formatStageTitle } from '../../messages/plans/stages.ts';
 import { formatTakeover } from '../../messages/plans/take-over.ts';
@@ -120,7 +120,7 @@ export function planData(view: PlanView): PlanData {
 export function planMessage(view: PlanView): Message {
   const { plan, run } = view;
   const title = formatTitle(view);
-  const outage = view.outage === undefined ? null : `${truncateTitle(view.outage, MAX_OUTAGE_LENGTH)}.`;
+  const outage = view.outage === undefined ? null : toSentence(truncateTitle(view.outage, MAX_OUTAGE_LENGTH));
   return message(
     outage === null ? title : `${title}. ${outage}`,
     getPlanTone(view),

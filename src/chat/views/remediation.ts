@@ -13,14 +13,15 @@ import type { Packaging } from '../../domain/observation/packaging.ts';
 import {
   isShort,
   formatAdvice,
+  formatLaterSteps,
   formatLead,
   formatStepTitle,
   formatUnmetNeeds,
   groupCommands,
+  listLaterStepTitles,
   REMEDIATION_CARD,
   withLockstepCommand,
 } from '../../messages/remediation-steps.ts';
-import { lowercaseFirst } from '../../text/grammar.ts';
 import { formatShellCommand } from '../../text/shell-commands.ts';
 import { verbatim, type Part, richTextParts, strong, text } from '../build.ts';
 import type { Block } from '../message.ts';
@@ -48,8 +49,6 @@ export function formatInstructions(step: RemediationStep | null, pkg: Packaging)
   return richTextToString(formatAdvice(step, pkg, unprefixedCommand, 'full'));
 }
 
-/** A summary names this many later steps. */
-const MAX_SUMMARY_STEPS = 2;
 const MAX_COMMAND_GROUPS = 4;
 
 /** Builds the short form for a status card: the step to do now with one way to do it, and one line for the rest. */
@@ -77,14 +76,8 @@ export function remediationSummaryBlocks(steps: readonly RemediationStep[], pkg:
 
 /** Builds the line that names the required steps after the first. */
 export function laterStepsBlocks(steps: readonly RemediationStep[], pkg: Packaging): readonly Block[] {
-  const titles = steps
-    .slice(1)
-    .filter(({ isOptional }) => !isOptional)
-    .map((step) => lowercaseFirst(formatStepTitle(step, pkg)));
-  if (titles.length === 0) return [];
-  const more = titles.length - MAX_SUMMARY_STEPS;
-  const shown = [...titles.slice(0, MAX_SUMMARY_STEPS), ...(more > 0 ? [REMEDIATION_CARD.more(more)] : [])];
-  return [text(REMEDIATION_CARD.later(), shown.join('; '))];
+  const later = formatLaterSteps(listLaterStepTitles(steps, pkg));
+  return later === null ? [] : [text(later)];
 }
 
 function getLabel({ isOptional }: RemediationStep, isFirst: boolean): Part {

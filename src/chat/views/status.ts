@@ -7,37 +7,25 @@ import { isHealthy, listSlowHosts, listStaleEntries } from '../../domain/diagnos
 import type { Diagnosis, MemberAssessment } from '../../domain/diagnosis/types.ts';
 import type { Triage } from '../../domain/remediation/triage.ts';
 import { getShownPhase } from '../../domain/cluster/liveness.ts';
-import type { FindingKind } from '../../domain/finding/finding-kinds.ts';
+import { listSightings } from '../../domain/problems/sightings.ts';
 import { risksSecondCopy, type Finding, isHealthyKind } from '../../domain/finding/finding.ts';
 import { parseReleaseVersion } from '../../domain/observation/release.ts';
-import { formatPlainFindingTitle, formatFindingTitle } from '../../advice/finding-advice.ts';
-import { hasImpact, NO_IMPACT, type InstanceImpact, type InstanceGroup } from '../../domain/cluster/impact.ts';
+import { formatFindingText, formatFindingTitle } from '../../advice/finding-advice.ts';
+import { hasImpact, type InstanceImpact } from '../../domain/cluster/impact.ts';
 import { formatImpact } from '../../messages/impact.ts';
 import { formatSilence, formatSlowHosts } from '../../advice/shared/phrases.ts';
 import { formatMissingMembersYaml } from '../../advice/shared/inventory-mismatches.ts';
-import { takeFitting, countPhoneLines, PHONE_WIDTH } from '../budget.ts';
-import { joinSentences, truncateSentences } from '../../text/grammar.ts';
+import { joinSentences } from '../../text/grammar.ts';
 import { mono, verbatim, heading, message, note, richTextParts, table, text, people } from '../build.ts';
 import type { Action, Block, Message, Tone } from '../message.ts';
-import { clockTime } from '../../messages/cards/values.ts';
-import { isoTime, formatDuration } from '../../text/time.ts';
-import { formatOutageHeadline, isOffline } from '../../messages/cards/headline.ts';
-import {
-  type DiagnosedMemberState,
-  listMemberStates,
-  type MemberCondition,
-  SETUP_KINDS,
-} from '../../domain/diagnosis/member-states.ts';
+import { clockTime, isoTime, formatDuration } from '../../text/time.ts';
+import { findHeadline, type Headline } from '../../messages/cards/headline.ts';
+import { listProblemLines, omitNamedInstances, type ProblemText } from '../../messages/cards/problem-lines.ts';
+import { listCauseFindings } from '../../domain/problems/symptoms.ts';
 import { checksData } from './checks.ts';
 import { remediationData, remediationSummaryBlocks } from './remediation.ts';
 import { memberRows } from './members.ts';
-import {
-  formatProbeProgress,
-  MEMBER_TABLE,
-  STATUS_CARD,
-  type ProbeAttempt,
-  formatUnchecked,
-} from '../../messages/cards/status.ts';
+import { formatProbeProgress, STATUS_CARD, type ProbeAttempt, formatUnchecked } from '../../messages/cards/status.ts';
 import type { ActiveRun } from '../../domain/plan/actions.ts';
 import { formatRunName, formatActiveRun } from '../../messages/actions.ts';
 import { getUrgency } from '../../domain/finding/checks.ts';
@@ -101,10 +89,9 @@ export function statusMessage(view: StatusView): Message {
   const pkg = getPackaging(view.diagnosis);
   const { cluster, diagnosis, actions, run = null } = view;
   const isOnlyPaused = run?.isPaused === true && getDiagnosisTone(diagnosis) === 'good';
-  const states = listMemberStates(diagnosis);
-  const outage = findOutageHeadline(diagnosis, states);
-  const title = `${cluster}: ${isOnlyPaused ? STATUS_CARD.runPaused() : (outage ?? formatHeadline(diagnosis))}`;
-  const findingList = selectFindings(diagnosis, outage !== null);
+  const headline = findHeadline(diagnosis);
+  const title = `${cluster}: ${isOnlyPaused ? STATUS_CARD.runPaused() : (headline?.text ?? formatAllClear(diagnosis))}`;
+  const findingList = selectFindings(diagnosis, headline);
   return message(
     title,
     isOnlyPaused ? 'warning' : getDiagnosisTone(diagnosis),
@@ -112,7 +99,7 @@ export function statusMessage(view: StatusView): Message {
       heading(title),
       ...(isAllClear(diagnosis) ? [formatHealthySummary(diagnosis)] : findingList.shown).map((each) => text(each)),
       ...impactBlocks(view, findingList),
-      ...memberTableBlocks(diagnosis, states, findingList),
+      ...memberTableBlocks(diagnosis, findingList),
       ...adviceBlocks(diagnosis, run, pkg),
       ...acceptedBlocks(diagnosis),
       ...(diagnosis.unchecked ?? []).map((source) => note(formatUnchecked(source))),
@@ -144,49 +131,8 @@ export function probeFinishedMessage(cluster: string): Message {
   return message(STATUS_CARD.probed(cluster), 'neutral', []);
 }
 
-/**
- * Returns the finding to use as the headline when all members are online: the most severe one, unless it is
- * informational or too long.
- */
-function findHeadlineFinding({ findings: [worst] }: Diagnosis, pkg: Packaging): Finding | null {
-  if (worst === undefined || getUrgency(worst) === 'info') return null;
-  return countPhoneLines(formatPlainFindingTitle(worst, pkg)) <= MAX_HEADLINE_LINES ? worst : null;
-}
-
-/** Findings that say more about their members than the member states do. */
-const PRECISE_KINDS: ReadonlySet<FindingKind> = new Set([...SETUP_KINDS, 'not-a-snap', 'daemon-hung', 'daemon-down']);
-
-/**
- * Returns the headline for members that are not known to be online. Returns null if there are none, or if the most
- * severe finding makes the better headline: one about dead members, or a more precise one that accounts for all of them.
- */
-function findOutageHeadline(diagnosis: Diagnosis, all: readonly DiagnosedMemberState[]): string | null {
-  if (isHealthy(diagnosis)) return null;
-  const pkg = getPackaging(diagnosis);
-  const worst = findHeadlineFinding(diagnosis, pkg);
-  const dead = diagnosis.findings.flatMap(({ kind, members }) => (kind === 'declared-dead' ? members : []));
-  const gone: readonly string[] = [...listStaleEntries(diagnosis), ...(worst?.kind === 'declared-dead' ? dead : [])];
-  const states = all.filter(({ member }) => !gone.includes(member));
-  if (worst?.kind === 'dead-member-running' || worst?.kind === 'recovery-unfinished') return null;
-  const explained: readonly string[] = worst !== null && PRECISE_KINDS.has(worst.kind) ? worst.members : [];
-  const isExplained = states.every(
-    (one) =>
-      one.state === 'serving' || (explained.includes(one.member) && (!isOffline(one) || worst?.kind === 'daemon-down')),
-  );
-  if (isExplained) return null;
-  const outage = formatOutageHeadline(states, pkg);
-  const hasNoQuorum = diagnosis.findings.some(({ kind }) => kind === 'quorum-lost');
-  return outage !== null && hasNoQuorum && states.some(({ state }) => state === 'serving')
-    ? STATUS_CARD.apiDown(outage)
-    : outage;
-}
-
-/** Returns the headline of a cluster without an outage. */
-function formatHeadline(diagnosis: Triage): string {
-  const pkg = getPackaging(diagnosis);
-  const finding = findHeadlineFinding(diagnosis, pkg);
-  if (finding !== null) return formatPlainFindingTitle(finding, pkg);
-  if (getDiagnosisTone(diagnosis) !== 'good') return STATUS_CARD.needsAttention();
+/** Returns the headline of a cluster without a problem. */
+function formatAllClear(diagnosis: Triage): string {
   const stopped = findUnexplainedStops(diagnosis.unchecked);
   if (stopped !== undefined) return STATUS_CARD.notRunning(stopped.notRunning.count);
   const { length: accepted } = listAccepted(diagnosis.accepted ?? []);
@@ -215,79 +161,43 @@ export function getDiagnosisTone(diagnosis: Diagnosis): Tone {
   return worst === 'critical' ? 'danger' : isHealthy(diagnosis) ? 'good' : 'warning';
 }
 
-/** Maximum lines for a finding in the headline, and for the findings listed below the headline. */
-const MAX_HEADLINE_LINES = 2;
-const MAX_FINDING_LINES = 3;
-
 interface FindingList {
   readonly shown: readonly string[];
-  /** The findings whose titles are on the card, including the headline. */
+  /** The findings that the card names. */
   readonly stated: readonly Finding[];
-  /** Number of findings that did not fit. */
+  /** The number of informational findings that it leaves to `explain`. */
   readonly more: number;
 }
 
-/** Selects the finding titles that fit on the card, most severe first, omitting what the headline already says. */
-function selectFindings(diagnosis: Diagnosis, hasOutageHeadline: boolean): FindingList {
+/** Lists the problems or, if there are none, the informational findings. */
+function selectFindings(diagnosis: Diagnosis, headline: Headline | undefined): FindingList {
   const pkg = getPackaging(diagnosis);
-  const inHeadline = hasOutageHeadline ? null : findHeadlineFinding(diagnosis, pkg);
-  const listed = diagnosis.findings.filter(
-    (one) => one !== inHeadline && !isHealthyKind(one.kind) && !(hasOutageHeadline && repeatsMemberState(one)),
-  );
-  const titles = listed.map((finding) =>
-    truncateSentences(formatPlainFindingTitle(finding, pkg), MAX_FINDING_LINES * (PHONE_WIDTH - 3)),
-  );
-  const shown = takeFitting(titles, MAX_FINDING_LINES);
-  const stated = [...(inHeadline === null ? [] : [inHeadline]), ...listed.slice(0, shown.length)];
-  return { shown, stated, more: titles.length - shown.length };
+  const causes = listCauseFindings(diagnosis).filter(({ kind }) => !isHealthyKind(kind));
+  const stated = headline === undefined ? causes : causes.filter((finding) => getUrgency(finding) !== 'info');
+  const texts = stated.map((finding): ProblemText => {
+    const { name, details } = formatFindingText(finding, pkg);
+    return { title: name, details };
+  });
+  return { shown: listProblemLines(headline ?? { text: '' }, texts), stated, more: causes.length - stated.length };
 }
 
 /** Says why a host counts as down, and names the affected instances, unless a finding's title already does. */
 function impactBlocks({ diagnosis, impact }: StatusView, { stated }: FindingList): readonly Block[] {
-  const omitIfStated = (group: 'down' | 'duplicated', ...kinds: readonly FindingKind[]): InstanceGroup =>
-    stated.some(({ kind, says }) => kinds.includes(kind) && 'count' in says && says.count === impact[group].count)
-      ? NO_IMPACT[group]
-      : impact[group];
+  const problems = listSightings(diagnosis).filter(({ finding }) => stated.includes(finding));
   const sentences = joinSentences(
     ...diagnosis.findings.map((one) => (one.kind === 'member-unreachable' ? formatSilence(one) : null)),
     formatSlowHosts(listSlowHosts(diagnosis)) || null,
-    formatImpact({
-      ...impact,
-      down: omitIfStated('down', 'instance-left-stopped', 'instance-down'),
-      duplicated: omitIfStated('duplicated', 'instance-duplicated'),
-    }),
+    formatImpact(omitNamedInstances(impact, problems)),
   );
   return sentences === '' ? [] : [text(sentences)];
 }
 
-function repeatsMemberState(finding: Finding): boolean {
-  if (finding.kind === 'probe-incomplete') return finding.says.of === 'slow';
-  return finding.kind === 'member-unreachable' || (finding.kind === 'daemon-down' && finding.says.of === 'stopped');
-}
-
-const CONDITION_LABELS: Readonly<Record<MemberCondition, () => string>> = {
-  'not-probed': MEMBER_TABLE.notProbed,
-  down: MEMBER_TABLE.down,
-  slow: MEMBER_TABLE.slow,
-  frozen: MEMBER_TABLE.frozen,
-  'half-upgraded': MEMBER_TABLE.halfUpgraded,
-  'no-quorum': MEMBER_TABLE.noQuorum,
-  'no-database': MEMBER_TABLE.noDatabase,
-};
-
 /** Builds the member table. It is omitted if all members are online and would share a single row. */
-function memberTableBlocks(
-  diagnosis: Diagnosis,
-  states: readonly DiagnosedMemberState[],
-  { stated }: FindingList,
-): readonly Block[] {
+function memberTableBlocks(diagnosis: Diagnosis, { stated }: FindingList): readonly Block[] {
   const { members } = diagnosis;
-  const labels = states.flatMap(({ member, condition }): readonly [string, string][] =>
-    condition === null ? [] : [[member, CONDITION_LABELS[condition]()]],
-  );
-  const grouped = memberRows(members, getPackaging(diagnosis), new Map(labels));
+  const grouped = memberRows(diagnosis);
   // That finding's title has the API extension counts, which a single row would only repeat.
-  const areCountsStated = grouped.length === 1 && stated.some(({ kind }) => kind === 'stale-counter');
+  const areCountsStated = grouped.length === 1 && stated.length === 1 && stated[0]?.kind === 'stale-counter';
   const rows = areCountsStated ? grouped.map((row) => row.slice(0, 2)) : grouped;
   const isPlain = rows.length === 1 && members.every((one) => getShownPhase(one) === 'serving');
   return isPlain ? [] : [table(rows[0]?.map(() => '') ?? [], rows)];

@@ -1,10 +1,11 @@
 /** The messages that post a timeline entry: an event in a thread, or a warning in the channel. */
-import { joinRichText, richTextToString } from '../../domain/common/rich-text.ts';
+import { joinRichText, type RichText, richTextToString } from '../../domain/common/rich-text.ts';
+import type { WatchEvent } from '../../domain/timeline/event-payloads.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
 import { getEntryPayloads } from '../../domain/run/legacy-timeline-text.ts';
 import type { Run } from '../../domain/run/run.ts';
 import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
-import { REMEDIATION_CARD } from '../../messages/remediation-steps.ts';
+import { formatLaterSteps, REMEDIATION_CARD } from '../../messages/remediation-steps.ts';
 import { formatTimelineEntry } from '../../messages/runs/run.ts';
 import { formatAnnotations } from '../../messages/story/events.ts';
 import { formatDetected, formatEventLine } from '../../messages/story/lines.ts';
@@ -41,16 +42,29 @@ export function eventMessage({ entry, run, impact, actions }: EventView, pkg: Pa
 /** Builds a message of monitoring. An alert in its short form leaves the evidence to `explain` and the report. */
 export function alertMessage({ entry, impact, actions }: EventView, pkg: Packaging): Message {
   const { sentences, next } = formatTimelineEntry(entry, pkg);
-  const isAlert = entry.says?.some((payload) => payload.code === 'trouble') === true;
-  const content = joinRichText([isAlert ? formatDetected('') : '', sentences]);
+  const alert = entry.says?.find((payload): payload is WatchEvent => payload.code === 'trouble');
+  const isAlert = alert !== undefined;
+  const lines = [...(alert?.change === undefined ? [] : [alert.change]), ...listLines(alert, sentences)];
+  const later = formatLaterSteps(alert?.later ?? []);
   const blocks = [
-    text(...richTextParts(content)),
+    ...lines.map((line) => text(...richTextParts(line))),
     ...(impact === null ? [] : [text(impact)]),
-    ...(next === null ? evidenceBlocks(entry.evidence) : [nextStepBlock(next)]),
+    ...(next === null ? evidenceBlocks(entry.evidence) : [isAlert ? nowBlock(next) : nextStepBlock(next)]),
+    ...(later === null ? [] : [text(later)]),
   ];
-  const summary = truncateSentences(richTextToString(content), MAX_SUMMARY_LENGTH);
+  const summary = truncateSentences(lines.map(richTextToString).join(' '), MAX_SUMMARY_LENGTH);
   const isOutage = entry.says?.some((payload) => payload.code === 'reminder' || payload.code === 'relapse') === true;
   return message(summary, isAlert || isOutage ? 'danger' : 'neutral', blocks, actions);
+}
+
+function nowBlock(advice: RichText): Block {
+  return text(strong(REMEDIATION_CARD.now()), ...richTextParts(advice));
+}
+
+function listLines(alert: WatchEvent | undefined, sentences: RichText): readonly RichText[] {
+  if (alert === undefined) return [sentences];
+  if (alert.brief === undefined) return [joinRichText([formatDetected(''), sentences])];
+  return alert.brief.problem.split('\n').filter((line) => line !== '');
 }
 
 /** Builds the short card of a warning, whose whole text `explain` and the timeline have. Null if the entry has none. */
@@ -58,12 +72,7 @@ export function warningMessage({ entry, impact, actions }: EventView): Message |
   const [payload] = entry.says ?? [];
   if (payload?.code !== 'warning' || payload.card === undefined) return null;
   const { headline, cause, step } = payload.card;
-  const blocks = [
-    heading(headline),
-    text(cause),
-    ...(impact === null ? [] : [text(impact)]),
-    text(strong(REMEDIATION_CARD.now()), `${step}.`),
-  ];
+  const blocks = [heading(headline), text(cause), ...(impact === null ? [] : [text(impact)]), nowBlock(`${step}.`)];
   return message(headline, 'warning', blocks, actions);
 }
 

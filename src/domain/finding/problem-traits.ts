@@ -20,6 +20,8 @@ export interface ProblemTraits {
   readonly service: 'ceph' | 'ovn' | null;
   /** The absence of one member can make the others show it. */
   readonly followsAbsence: boolean;
+  /** It shows only that members do not work, and not why. See `problems/symptoms.ts`. */
+  readonly isSymptom: boolean;
   /** The least that a run must do to a member to cause it there. Null if no run causes it. */
   readonly causedBy: RunEffect | null;
   /** If it appears after an upgrade, the release may be its cause, or it may hide what the release has broken. */
@@ -35,6 +37,7 @@ export const FAULT: ProblemTraits = {
   blocksRequests: false,
   service: null,
   followsAbsence: false,
+  isSymptom: false,
   causedBy: 'daemon',
   mayFollowRelease: true,
   repairedBy: null,

@@ -17,17 +17,24 @@ export function isWorseImpact(before: InstanceImpact, now: InstanceImpact): bool
 }
 
 /**
- * Returns the impact that the message of `entry` has to report: one that was recorded before the incident had a thread,
- * if no alert has reported it since. `entries` are those of the incident, in sequence order.
+ * Returns the impact that the message of `entry` has to report: one that had no message of its own, if no alert has
+ * reported it since. `entries` are those of the incident, in sequence order.
  */
 export function findUnreportedImpact(entries: readonly TimelineEntry[], entry: TimelineEntry): InstanceImpact | null {
+  const unposted = entries.findLast((one) => findImpact(one)?.isImplied === true && one.incident === entry.incident);
   const last = entries.findLast((one) => findImpact(one) !== undefined);
-  if (last === undefined || last.incident === entry.incident) return null;
-  const first = entries.find((one) => one.sequence > last.sequence && opensThread(one));
-  return first?.sequence === entry.sequence ? (findImpact(last) ?? null) : null;
+  // The card that monitoring opens an incident with names the instances itself.
+  const start = isOpenedByUser(entry) ? last : unposted;
+  if (start === undefined || last === undefined) return null;
+  const first = entries.find((one) => one.sequence > start.sequence && (isOpenedByUser(one) || isPostedAlert(one)));
+  const isPosted = last.incident === entry.incident && findImpact(last)?.isWorse === true && last !== unposted;
+  return first?.sequence === entry.sequence && !isPosted ? (findImpact(last) ?? null) : null;
 }
 
-function opensThread(entry: TimelineEntry): boolean {
-  if (entry.kind === 'incident-opened') return !isByLockstep(entry);
-  return entry.says?.some(({ code }) => code === 'trouble') === true;
+function isOpenedByUser(entry: TimelineEntry): boolean {
+  return entry.kind === 'incident-opened' && !isByLockstep(entry);
+}
+
+function isPostedAlert({ says = [] }: TimelineEntry): boolean {
+  return says.some((payload) => payload.code === 'trouble' && payload.isImplied !== true);
 }

@@ -12,8 +12,8 @@ import type { IncidentEvent } from '../timeline/event-payloads.ts';
 import type { UnrenderedEntry } from '../timeline/timeline.ts';
 import {
   buildIncidentEntry,
+  hasUserTitle,
   isMoreSevere,
-  isRenamedBy,
   type Incident,
   type IncidentSeverity,
   type IncidentState,
@@ -25,20 +25,22 @@ export type IncidentChange =
   | { readonly kind: 'acknowledge'; readonly why?: string | null }
   | { readonly kind: 'mitigate'; readonly why: string | null }
   | { readonly kind: 'resolve'; readonly summary: string | null; readonly remaining?: string }
-  /** `title` and `severity` replace those of the incident if it is reopened for a more severe problem. */
+  /** `severity` replaces that of the incident if it is reopened for a more severe problem. */
   | {
       readonly kind: 'reopen';
       readonly why: string | null;
-      readonly title?: string;
+      readonly isImplied?: true;
       readonly severity?: IncidentSeverity;
     }
   /** Replaces the summary of a resolved incident. */
   | { readonly kind: 'summarize'; readonly summary: string }
   | { readonly kind: 'title'; readonly title: string }
+  /** Lockstep replaces its own title, because it has learned more. */
+  | { readonly kind: 'rename'; readonly title: string }
   | { readonly kind: 'lead'; readonly who: string }
   /** Monitoring has called people again, which an earlier acknowledgment does not answer. */
   | { readonly kind: 'unacknowledge' }
-  /** Raises the severity for a new problem, whose title is `why`. That calls people again. */
+  /** Raises the severity for a new problem, whose headline is `why`. That calls people again. */
   | { readonly kind: 'worsen'; readonly severity: IncidentSeverity; readonly why: string }
   /** A user raises or lowers the severity. It can also be corrected after the incident was resolved. */
   | { readonly kind: 'severity'; readonly severity: IncidentSeverity; readonly why: string | null };
@@ -51,6 +53,7 @@ export const INCIDENT_TRANSITIONS: Readonly<Record<IncidentChange['kind'], reado
   summarize: ['resolved'],
   reopen: ['mitigated', 'resolved'],
   title: ['open', 'acknowledged', 'mitigated', 'resolved'],
+  rename: ['open', 'acknowledged', 'mitigated'],
   lead: ['open', 'acknowledged', 'mitigated'],
   unacknowledge: ['acknowledged', 'mitigated'],
   worsen: ['open', 'acknowledged', 'mitigated'],
@@ -108,7 +111,6 @@ function buildTransition(incident: Incident, change: IncidentChange, attribution
     case 'reopen':
       return apply(
         {
-          title: change.title ?? incident.title,
           severity: change.severity ?? incident.severity,
           state: 'open',
           mitigated: null,
@@ -120,6 +122,7 @@ function buildTransition(incident: Incident, change: IncidentChange, attribution
           incident: id,
           why: change.why,
           ...(change.severity && { severity: change.severity }),
+          ...(change.isImplied && { isImplied: true }),
         },
       );
     case 'summarize':
@@ -129,14 +132,18 @@ function buildTransition(incident: Incident, change: IncidentChange, attribution
         { title: change.title, isRetitled: true },
         { code: 'incident-title', incident: id, title: change.title },
       );
+    case 'rename': {
+      // A user may have named the incident since Lockstep read it.
+      const title = hasUserTitle(incident) ? incident.title : change.title;
+      return apply({ title }, { code: 'incident-title', incident: id, title });
+    }
     case 'lead':
       return apply({ lead: change.who }, { code: 'incident-lead', incident: id, who: change.who });
     case 'unacknowledge':
       return apply(UNANSWERED, { code: 'incident-unacknowledged', incident: id });
     case 'worsen': {
       const { severity, why } = change;
-      const title = isRenamedBy(incident, severity) ? why : incident.title;
-      return apply({ ...UNANSWERED, severity, title }, { code: 'incident-worsened', incident: id, severity, why });
+      return apply({ ...UNANSWERED, severity }, { code: 'incident-worsened', incident: id, severity, why });
     }
     case 'severity': {
       const { severity, why } = change;

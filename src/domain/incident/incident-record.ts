@@ -11,6 +11,7 @@ import type { ClusterObservation } from '../observation/observation.ts';
 import type { EndedProblem, RecordChange } from '../problems/advance.ts';
 import { listProblems, type OpenProblem, type ProblemRecord } from '../problems/record.ts';
 import { doesOwnDamage, isHostDown, isOnlyLossOfSight } from '../problems/sightings.ts';
+import { withoutSymptoms } from '../problems/symptoms.ts';
 import { MINUTE_MS } from '../time/units.ts';
 import type { Incident } from './incident.ts';
 import { advanceOwnedInstances, takeInstances, type OwnedInstance } from './instance-downtime.ts';
@@ -81,12 +82,12 @@ export function listOpenProblems({ problems }: IncidentRecord): readonly OwnedPr
   return problems.filter(({ end }) => end === null);
 }
 
-/** Lists the incident's open problems or, if it has none, those of the cluster that nobody has dismissed. */
+/** Lists the incident's open problems or, if it has none, those of the cluster that nobody has dismissed, without symptoms. */
 export function selectProblems(owned: IncidentRecord, record: ProblemRecord): readonly OpenProblem[] {
   const keys = new Set(listOpenProblems(owned).map(toProblemKey));
   const open = listProblems(record);
   const own = open.filter((problem) => keys.has(toProblemKey(problem)));
-  return own.length > 0 ? own : open.filter((problem) => !(toProblemKey(problem) in owned.dismissed));
+  return withoutSymptoms(own.length > 0 ? own : open.filter((problem) => !(toProblemKey(problem) in owned.dismissed)));
 }
 
 /** Makes these open problems the incident's, with the instances that have been affected since they began. */
@@ -186,7 +187,7 @@ function advanceOwnedProblems(
     if (problem.accepted !== undefined) return endOwned(owned, problem.accepted.at, 'accepted');
     if (owned.wasAlert && !warrantsIncident(problem)) return { ...owned, end: { at, lastSeenAt, reason: 'eased' } };
     // Without a quorum, a host that is down only shows as unreachable.
-    return isHostDown(owned) ? owned : retitle(owned, problem.title, at);
+    return isHostDown(owned) && open.has('quorum-lost') ? owned : retitle(owned, problem.title, at);
   });
   const dropped = new Set(advanced.filter(({ end }) => end !== null).slice(0, -MAX_ENDED_PROBLEMS));
   return advanced.filter((problem) => !dropped.has(problem));

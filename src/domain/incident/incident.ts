@@ -95,11 +95,6 @@ export function isResolvedAutomatically({ resolved }: Incident): boolean {
   return resolved?.by === 'lockstep';
 }
 
-/** An incident keeps the title of its outage. Only a more severe problem replaces a generated title. */
-export function isRenamedBy(incident: Incident, problem: IncidentSeverity): boolean {
-  return !hasUserTitle(incident) && isMoreSevere(problem, incident.severity);
-}
-
 export function hasUserTitle({ origin, isRetitled }: Incident): boolean {
   return origin === 'person' || isRetitled === true;
 }
@@ -116,7 +111,8 @@ export type IncidentMatch =
       readonly incident: Incident;
       readonly attribution: Attribution;
       readonly why: string;
-      readonly title?: string;
+      /** Monitoring's alert says that the incident was reopened. */
+      readonly isImplied?: true;
       readonly severity?: IncidentSeverity;
     }
   | { readonly kind: 'new' };
@@ -134,13 +130,13 @@ export function matchIncident(
   const previous = open ?? last;
   if (previous === null || (previous !== open && !isWithinReopenGrace(previous, requested.opened.at, graceMs)))
     return { kind: 'new' };
-  const title = isRenamedBy(previous, requested.severity) ? { title: requested.title } : {};
+  const implied = requested.origin === 'watch' ? ({ isImplied: true } as const) : {};
   // A user who requests a run has not asked to reopen the incident.
   const attribution = requested.origin === 'person' ? requested.opened : { ...requested.opened, by: 'lockstep' };
   // `incident open` raises the severity afterward, with a timeline entry of its own.
   const isRaised = requested.origin !== 'person' && isMoreSevere(requested.severity, previous.severity);
   const severity = isRaised ? { severity: requested.severity } : {};
-  return { kind: 'reopens', incident: previous, attribution, why: requested.title, ...title, ...severity };
+  return { kind: 'reopens', incident: previous, attribution, why: requested.title, ...implied, ...severity };
 }
 
 /**
@@ -166,9 +162,19 @@ export function buildIncidentEntry(
 }
 
 /** `leadUp` holds the sequence numbers of the timeline entries that led up to the incident. */
-export function buildOpenedEntry(incident: Incident, leadUp: readonly number[]): UnrenderedEntry {
+export function buildOpenedEntry(
+  incident: Incident,
+  leadUp: readonly number[],
+  headline: string = incident.title,
+): UnrenderedEntry {
   const { id, severity, title } = incident;
-  const payload = { code: 'incident-opened', incident: id, severity, title } as const;
+  const payload = {
+    code: 'incident-opened',
+    incident: id,
+    severity,
+    title,
+    ...(headline !== title && { headline }),
+  } as const;
   return withLeadUp(buildIncidentEntry(incident, incident.opened, payload), leadUp);
 }
 

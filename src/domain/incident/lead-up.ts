@@ -21,6 +21,8 @@ export interface IncidentCause {
   readonly findings: readonly FindingKind[];
   /** When the problem was first observed (epoch ms), or null if unknown. */
   readonly since: number | null;
+  /** The cluster's headline, if the caller has one. */
+  readonly headline?: string;
 }
 
 export interface IncidentOpening {

@@ -2,11 +2,19 @@
 import { groupBy } from '../common/group-by.ts';
 import { getProblemTraits } from '../finding/finding-kinds.ts';
 import { isOnlyLossOfSight } from '../problems/sightings.ts';
+import { type Candidate, explains } from '../problems/symptoms.ts';
 import type { Run, StepRecord } from '../run/run.ts';
 import { getStepTraits } from '../run/step-traits.ts';
 import { getStepKind } from '../run/steps.ts';
 import { MINUTE_MS } from '../time/units.ts';
-import { getLastingTitle, type IncidentRecord, type OwnedProblem, type OwnedProblemEnd } from './incident-record.ts';
+import {
+  getLastingTitle,
+  type IncidentRecord,
+  type OwnedProblem,
+  type OwnedProblemEnd,
+  type TrackedIncident,
+} from './incident-record.ts';
+import { hasUserTitle } from './incident.ts';
 
 export interface ProblemRow {
   readonly kind: OwnedProblem['kind'];
@@ -27,7 +35,7 @@ export interface ProblemRow {
 /** Problems of several members are one row if they began and ended this close together. */
 const TOGETHER_MS = MINUTE_MS;
 
-/** Returns the rows in the order of their start. An outage has none, because its cause has. */
+/** Returns the rows in the order of their start. An outage or an explained symptom has none, because its cause has. */
 export function listProblemRows(
   { problems }: IncidentRecord,
   runs: readonly Run[],
@@ -35,7 +43,7 @@ export function listProblemRows(
 ): readonly ProblemRow[] {
   const repairs = runs.map((run) => ({ run, steps: run.steps.filter(isDoneByLockstep) }));
   const rows = problems
-    .filter(({ kind }) => kind !== 'outage')
+    .filter((problem) => problem.kind !== 'outage' && !isExplained(problem, problems))
     .map((problem): ProblemRow => {
       const { kind, member, from, end } = problem;
       return {
@@ -69,6 +77,26 @@ export function listProblemRows(
   return dropPassing(merged)
     .map((row) => ({ ...row, sharesTitle: namesOthers(row) }))
     .toSorted((a, b) => a.from - b.from);
+}
+
+/** A symptom can show this long before its cause is known, and can last this long after the cause has ended. */
+const SYMPTOM_MARGIN_MS = 2 * MINUTE_MS;
+
+/** Whether other problems explain the symptom from its start to its end. */
+function isExplained(symptom: OwnedProblem, problems: readonly OwnedProblem[]): boolean {
+  if (!getProblemTraits(symptom.kind).isSymptom) return false;
+  const toCandidate = ({ kind, member, wasAlert }: OwnedProblem): Candidate => ({ kind, member, isAlert: wasAlert });
+  const causes = problems
+    .filter(({ end }) => (end?.at ?? Infinity) + SYMPTOM_MARGIN_MS >= symptom.from)
+    .filter((cause) => explains(toCandidate(cause), toCandidate(symptom)))
+    .toSorted((a, b) => a.from - b.from);
+  let explainedUntil = symptom.from;
+  for (const { from, end } of causes) {
+    if (from > explainedUntil + SYMPTOM_MARGIN_MS) return false;
+    explainedUntil = Math.max(explainedUntil, end?.at ?? Infinity);
+    if (explainedUntil + SYMPTOM_MARGIN_MS >= (symptom.end?.lastSeenAt ?? explainedUntil)) return true;
+  }
+  return false;
 }
 
 /** A short state on a member's way back, such as its start, is part of the problem before it. */
@@ -127,12 +155,20 @@ export function measureRow({ from, end }: ProblemRow, now: number): number {
 }
 
 /**
- * Sorts by harm: the duration times the number of members, where a problem of the whole cluster counts for all of them.
+ * Sorts by harm: the observed duration times the number of members, where a problem of the whole cluster counts for all of them.
  * A loss of sight comes last.
  */
 export function sortByHarm(rows: readonly ProblemRow[], memberCount: number, now: number): readonly ProblemRow[] {
-  const measureHarm = (row: ProblemRow): number => measureRow(row, now) * (row.members.length || memberCount);
+  const measureHarm = ({ from, end, members }: ProblemRow): number =>
+    Math.max(0, (end?.lastSeenAt ?? now) - from) * (members.length || memberCount);
   return rows.toSorted((a, b) => Number(a.isLossOfSight) - Number(b.isLossOfSight) || measureHarm(b) - measureHarm(a));
+}
+
+/** An incident is named after the problem that has done the most harm, unless a user has named it. */
+export function chooseIncidentTitle(incident: TrackedIncident, memberCount: number, now: number): string {
+  if (hasUserTitle(incident)) return incident.title;
+  const [worst] = sortByHarm(listProblemRows(incident.owned, [], now), memberCount, now);
+  return worst?.title ?? incident.title;
 }
 
 function isDoneByLockstep({ state, takenBy }: StepRecord): boolean {

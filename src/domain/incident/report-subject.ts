@@ -4,7 +4,7 @@
  * decided here or in `swimlanes.ts`.
  */
 import type { IncidentRecord } from './incident-record.ts';
-import { hasUserTitle, type Incident } from './incident.ts';
+import type { Incident } from './incident.ts';
 import { listProblemRows, sortByHarm, type ProblemRow } from './problem-rows.ts';
 import { readTimelineRecord } from './timeline-record.ts';
 import { MINUTE_MS } from '../time/units.ts';
@@ -107,10 +107,6 @@ function findOnset({ problems, isFromTimeline }: IncidentRecord): number | null 
 /** The problem that did the most harm comes first. */
 export function listWorstProblems({ problems, members, knownUntil }: ReportSubject): readonly ProblemRow[] {
   return sortByHarm(problems, members.length, knownUntil);
-}
-
-export function getIncidentTitle(subject: ReportSubject, incident: Incident): string {
-  return hasUserTitle(incident) ? incident.title : (listWorstProblems(subject)[0]?.title ?? incident.title);
 }
 
 function listMembers({ members, entries }: ReportSubjectInput): readonly string[] {

@@ -29,7 +29,7 @@ export interface Acceptance {
 
 export interface KnownProblem<Kind extends string = string> extends ProblemId<Kind> {
   readonly severity: 'info' | 'warning' | 'critical';
-  /** The title of the finding that last showed it. */
+  /** The short name of the finding that last showed it. Lockstep 0.6.0 and earlier stored the whole title. */
   readonly title: string;
   /** When a probe first showed it. */
   readonly since: number;

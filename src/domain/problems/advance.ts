@@ -34,7 +34,7 @@ import { isLossOfSight } from './sightings.ts';
 export interface RecordedProbe {
   readonly context: DiagnosisContext;
   readonly diagnosis: Diagnosis;
-  readonly formatTitle: (finding: Finding) => string;
+  readonly describe: (finding: Finding) => Pick<OpenProblem, 'title' | 'details'>;
   /** The cluster's health between two probes is unknown if they are further apart than this. */
   readonly maxGapMs: number;
 }
@@ -74,7 +74,7 @@ export function advanceRecord(before: ProblemRecord, probe: RecordedProbe, now: 
     seenRunning: advanceSeenRunning(context, copies, before.seenRunning),
     links: advanceLinks(context, before.links),
     operations: advanceOperations(context, before, probe.maxGapMs),
-    allClear: allClear === undefined ? null : probe.formatTitle(allClear),
+    allClear: allClear === undefined ? null : probe.describe(allClear).title,
     ended: Object.fromEntries([
       ...Object.entries(before.ended).filter(([, at]) => endedAt - at < DAY_MS),
       ...ended.flatMap((one) => (one.alertedAt === null ? [] : [[toProblemKey(one), endedAt] as const])),
@@ -95,10 +95,10 @@ export function closeRecord({ problems, periods, probe, legacyUntil }: ProblemRe
 
 function advanceProblems(
   before: ProblemRecord,
-  { context, diagnosis, formatTitle }: RecordedProbe,
+  { context, diagnosis, describe }: RecordedProbe,
 ): Omit<RecordChange, 'record'> & Pick<ProblemRecord, 'problems'> {
   const at = context.observation.endedAt;
-  const titles = new Map(diagnosis.findings.map((finding) => [finding, formatTitle(finding)]));
+  const texts = new Map(diagnosis.findings.map((finding) => [finding, describe(finding)]));
   const unseen = memberNames(diagnosis.members.filter(({ reachable }) => !reachable));
   const { present, unknown, ended } = reviewProblems(before, context, diagnosis);
   const shown = present.map(({ key: _key, finding, previous, ...problem }): OpenProblem => {
@@ -106,7 +106,7 @@ function advanceProblems(
     return {
       ...problem,
       isAlert: problem.isAlert && problem.accepted === undefined,
-      title: titles.get(finding) ?? '',
+      ...(texts.get(finding) ?? describe(finding)),
       since: Math.min(previous?.since ?? at, at),
       after: previous === undefined ? before.probe?.startedAt : previous.after,
       alertedAt: problem.isAlert ? (previous?.alertedAt ?? at) : null,

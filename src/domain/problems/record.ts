@@ -5,8 +5,11 @@
 import type { MemberName } from '../common/ids.ts';
 import { toProblemKey, type KnownProblems, type KnownProblem } from '../observation/known-problems.ts';
 import type { ProblemKind } from '../diagnosis/problem-sources.ts';
+import { withoutSymptoms } from './symptoms.ts';
 
 export interface OpenProblem extends KnownProblem<ProblemKind> {
+  /** What its finding said beyond the short name in `title`. */
+  readonly details?: string | undefined;
   /** Whether it warrants an incident, because it is critical or keeps a member offline. */
   readonly isAlert: boolean;
   /** Since when it has been that severe, accepted or not. Null if it is not. */
@@ -80,6 +83,7 @@ export function listProblems({ problems }: Pick<ProblemRecord, 'problems'>): rea
   return problems.filter(({ kind, severity, accepted }) => kind !== 'outage' && severity !== 'info' && !accepted);
 }
 
+/** Lists the titles that people see, without the symptoms that another problem explains. */
 export function listProblemTitles(record: Pick<ProblemRecord, 'problems'>): readonly string[] {
-  return [...new Set(listProblems(record).map(({ title }) => title))];
+  return [...new Set(withoutSymptoms(listProblems(record)).map(({ title }) => title))];
 }

@@ -390,8 +390,15 @@ export interface WatchEvent {
   readonly code: 'trouble' | 'warning' | 'offer' | 'over' | 'relapse' | 'reachable' | 'reminder' | 'more-of-kind';
   /** The suggested command at the end of the entry's text. */
   readonly advises?: string;
-  /** The short form of an alert, for its thread. `next` also ends with `advises`. Absent if nothing may be left out. */
+  /**
+   * The short form of an offer, or the reply for all the alerts of one probe. `problem` has one line for each fact, and `next` also ends
+   * with `advises`. Absent if nothing may be left out.
+   */
   readonly brief?: { readonly problem: string; readonly next: string };
+  /** The first line of an alert that has escalated or reopened its incident. Such an alert mentions people. */
+  readonly change?: string;
+  /** The titles of the steps after the one that is advised. */
+  readonly later?: readonly string[];
   /** The short form of a warning, for a chat. `command` is that of its main button. */
   readonly card?: {
     readonly headline: string;
@@ -403,7 +410,7 @@ export interface WatchEvent {
   readonly since?: number;
   /** The message mentions the cluster's `notify` list. */
   readonly mentions?: true;
-  /** Another message says the same or counts it, so a chat leaves this one out. */
+  /** Another message says the same or counts it, so this one is not posted. */
   readonly isImplied?: true;
   /** The finding does not count for the cluster's health. */
   readonly isInformational?: true;
@@ -416,6 +423,8 @@ export interface ImpactEvent extends InstanceImpact {
   readonly code: 'impact';
   /** An instance is affected that was not before, or in another way. */
   readonly isWorse: boolean;
+  /** The same probe has found a new alert, whose message names the instances. */
+  readonly isImplied?: true;
 }
 
 /** A problem has ended without being repaired. */
@@ -435,7 +444,13 @@ export type EntryPayload = RunEvent | IncidentEvent | WatchEvent | WatchChangedE
 type IncidentEventSeverity = 'critical' | 'major' | 'minor';
 
 export type IncidentEvent = { readonly incident: IncidentId } & (
-  | { readonly code: 'incident-opened'; readonly severity: IncidentEventSeverity; readonly title: string }
+  | {
+      readonly code: 'incident-opened';
+      readonly severity: IncidentEventSeverity;
+      readonly title: string;
+      /** The effect on the cluster, if the title does not say it. */
+      readonly headline?: string;
+    }
   | {
       readonly code: 'incident-acknowledged' | 'incident-mitigated' | 'incident-resolved' | 'incident-reopened';
       readonly why: string | null;
@@ -443,6 +458,8 @@ export type IncidentEvent = { readonly incident: IncidentId } & (
       readonly remaining?: string;
       /** The new severity, if reopening has raised it. */
       readonly severity?: IncidentEventSeverity;
+      /** The alert that follows says the same, so this is not posted. */
+      readonly isImplied?: true;
     }
   | { readonly code: 'incident-unacknowledged' }
   | { readonly code: 'incident-summary'; readonly why: string }

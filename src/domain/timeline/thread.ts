@@ -15,6 +15,7 @@ import { isByLockstep, type TimelineEntry, type TimelineKind } from './timeline.
 type Audience = 'chat' | 'console' | 'all' | 'none';
 
 export function isPostedInThread(entry: TimelineEntry, platform: Platform): boolean {
+  if (entry.says?.some((payload) => 'isImplied' in payload) === true) return false;
   const rule = AUDIENCES[entry.kind] ?? 'none';
   const audience = typeof rule === 'string' ? rule : rule(entry, entry.says?.[0]);
   return audience === 'all' || audience === (platform === 'console' ? 'console' : 'chat');
@@ -41,7 +42,7 @@ const AUDIENCES: Readonly<Partial<Record<TimelineKind, AudienceRule>>> = {
   'incident-opened': IF_BY_USER,
   'incident-acknowledged': 'chat',
   'incident-lead': 'chat',
-  'incident-worsened': 'all',
+  'incident-worsened': (entry) => (isByLockstep(entry) ? 'none' : 'all'),
   'incident-deescalated': 'all',
   'incident-mitigated': IF_BY_USER,
   'incident-resolved': 'chat',
@@ -67,13 +68,14 @@ const AUDIENCES: Readonly<Partial<Record<TimelineKind, AudienceRule>>> = {
 
 function getMonitoringAudience({ run }: TimelineEntry, payload: EntryPayload | undefined): Audience {
   // Reminders and the notices of a relapse and a return are posted in the channel itself.
-  if (run !== null || ['reminder', 'relapse', 'reachable'].includes(payload?.code ?? '')) return 'none';
-  return payload !== undefined && 'isImplied' in payload ? 'console' : 'all';
+  return run !== null || ['reminder', 'relapse', 'reachable'].includes(payload?.code ?? '') ? 'none' : 'all';
 }
 
-function getNoteAudience({ run, author }: TimelineEntry, payload: EntryPayload | undefined): Audience {
+function getNoteAudience(entry: TimelineEntry, payload: EntryPayload | undefined): Audience {
+  const { run, author } = entry;
   if (['starts-soon', 'start-blocked', 'start-possible'].includes(payload?.code ?? '')) return 'all';
-  if (payload?.code === 'incident-summary' || payload?.code === 'incident-title') return 'chat';
+  if (payload?.code === 'incident-summary' || payload?.code === 'incident-title')
+    return isByLockstep(entry) ? 'none' : 'chat';
   if (payload?.code === 'impact') return payload.isWorse ? 'chat' : 'none';
   // A note with an author quotes a message that is in the chat already.
   return payload === undefined && run === null && author === undefined ? 'all' : 'none';

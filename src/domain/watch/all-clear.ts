@@ -3,6 +3,7 @@
  * fire. Whether it is over is `judgeIncident`'s answer.
  */
 import { assertNever } from '../common/assert-never.ts';
+import { getProblemTraits } from '../finding/finding-kinds.ts';
 import { type IncidentVerdict, judgeIncident, warrantsIncident } from '../incident/incident-record.ts';
 import { toProblemKey } from '../observation/known-problems.ts';
 import { listAccepted } from '../problems/acceptance.ts';
@@ -107,11 +108,13 @@ function listReturns(state: WatchState, pass: Pass): readonly WatchNotification[
   const back = listFiringAlerts(before).filter(({ kind, member }) => kind === 'outage' && !away.includes(member));
   const ended = listEndedAlerts(state, pass);
   if (back.length + ended.length === 0) return [];
+  const named = ended.filter(({ kind }) => back.length === 0 || !getProblemTraits(kind).isSymptom);
   return [
     {
       kind: 'back',
       members: back.flatMap(({ member }) => member ?? []),
-      titles: [...new Set(ended.flatMap(({ title }) => title ?? []))],
+      titles: [...new Set(named.flatMap(({ title }) => title ?? []))],
+      remaining: listProblemTitles(pass.record),
       goodSince: [...back, ...ended].reduce((latest, { clearedAt }) => Math.max(latest, clearedAt ?? assessment.at), 0),
     },
   ];

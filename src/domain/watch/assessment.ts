@@ -27,8 +27,6 @@ export interface Alert {
   readonly members: readonly MemberName[];
   readonly finding: Finding;
   readonly next: RemediationStep | null;
-  /** The cluster's required steps, in order. Set on the first alert of a notification if there are several steps. */
-  readonly steps?: readonly RemediationStep[];
 }
 
 /**

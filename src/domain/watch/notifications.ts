@@ -3,6 +3,7 @@ import type { InstanceImpact } from '../cluster/impact.ts';
 import type { MemberName } from '../common/ids.ts';
 import type { UncheckedSource } from '../diagnosis/types.ts';
 import type { OpenProblem } from '../problems/record.ts';
+import type { RemediationStep } from '../remediation/remediation-step.ts';
 import type { Alert } from './assessment.ts';
 import type { SharedOutage } from './shared-outage.ts';
 import type { WatchState } from './watch-state.ts';
@@ -18,6 +19,8 @@ export type WatchNotification =
       readonly kind: 'trouble';
       /** The new alerts, most severe first. Never empty. */
       readonly alerts: readonly Alert[];
+      /** The cluster's required steps, in order. Empty if a run has to end first. */
+      readonly steps: readonly RemediationStep[];
       /** False if they only describe outages that were already reported, so that nobody is mentioned. */
       readonly isNew: boolean;
       /** The problems that are news, and the other alerts of their members. */
@@ -39,6 +42,8 @@ export type WatchNotification =
       readonly kind: 'back';
       readonly members: readonly string[];
       readonly titles: readonly string[];
+      /** The titles of the cluster's open problems. */
+      readonly remaining: readonly string[];
       readonly goodSince: number;
     }
   /** The incident's alerts have ended, but these instances are still not running. */

@@ -5,7 +5,7 @@
 import { toProblemKey } from '../observation/known-problems.ts';
 import type { OpenProblem, ProblemRecord } from '../problems/record.ts';
 import { doesOwnDamage } from '../problems/sightings.ts';
-import type { Alert, Assessment } from './assessment.ts';
+import type { Assessment } from './assessment.ts';
 import { isFlappingNow } from './notice-lifecycle.ts';
 import type { StuckRefresh, WatchDecision, WatchNotification } from './notifications.ts';
 import { fire, getStart, type Pass, selectDescribing } from './pass.ts';
@@ -33,7 +33,8 @@ export function reportAlerts(state: WatchState, pass: Pass): WatchDecision {
   );
   const notification: WatchNotification = {
     kind: 'trouble',
-    alerts: pass.awaitsRun ? reported : withSteps(reported, assessment),
+    alerts: reported,
+    steps: pass.awaitsRun ? [] : assessment.remediation.filter(({ isOptional }) => !isOptional),
     isNew: news.length > 0,
     problems: selectProblems(pass.record, news),
     isFlapping: news.some(isFlappingNow),
@@ -76,12 +77,6 @@ function wasReportedLost({ kind, member }: Notice, before: WatchState): boolean 
     firing.some((one) => one.kind === 'quorum-lost') &&
     firing.some((one) => one.kind === 'member-unreachable' && one.member === member && one.clearedAt === null)
   );
-}
-
-/** Adds the ordered remediation list to the first alert. A list of one step would only repeat the alert's next step. */
-function withSteps(alerts: readonly Alert[], { remediation }: Assessment): readonly Alert[] {
-  const steps = remediation.filter(({ isOptional }) => !isOptional);
-  return alerts.map((alert, index) => (index === 0 && steps.length > 1 ? { ...alert, steps } : alert));
 }
 
 function findStuckRefresh({ aheadSince }: WatchState, { rolling, at }: Assessment): StuckRefresh | null {

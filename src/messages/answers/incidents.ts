@@ -26,6 +26,7 @@ const CHANGE_MESSAGES: Readonly<Record<IncidentChange['kind'], string>> = {
   resolve: 'is resolved',
   summarize: 'was already resolved, and now has your summary',
   reopen: 'is reopened',
+  rename: 'has a new title',
   title: 'has a new title',
   lead: 'has a new lead',
   worsen: 'now has a higher severity',

@@ -5,6 +5,7 @@ import type { Incident, Attribution } from '../../domain/incident/incident.ts';
 import { toSingleLine, truncate } from '../../domain/common/truncate.ts';
 import type { Run } from '../../domain/run/run.ts';
 import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
+import { FLAPPING_HOLD_MS } from '../../domain/watch/notice-lifecycle.ts';
 import { formatDuration, formatMinutes } from '../../text/time.ts';
 import { runNoun } from './values.ts';
 
@@ -18,20 +19,34 @@ export const INCIDENT_CARD = {
   mitigated: (incident: Incident) => `incident mitigated ${formatIncidentDuration(incident, incident.mitigated)}`,
   resolved: (incident: Incident) => `incident resolved ${formatIncidentDuration(incident, incident.resolved)}`,
   mitigation: (incident: Incident) => `It was mitigated ${formatIncidentDuration(incident, incident.mitigated)}.`,
-  unassigned: (headline: string) => `${headline} (unassigned)`,
+  step(title: string, button?: { readonly label: string; readonly isRepair: boolean }) {
+    if (button === undefined) return `${title}.`;
+    return `${title} (press ${button.label}${button.isRepair ? '' : ' to see how'}).`;
+  },
+  ending: () => 'the problem is gone for now',
+  awaitConfirmation: ({ isFlapping }: { readonly isFlapping: boolean }) =>
+    isFlapping
+      ? `Find out why it keeps coming back. The incident stays open until it has been gone for ${formatDuration(FLAPPING_HOLD_MS)}.`
+      : 'Nothing to do. Lockstep resolves the incident when another probe confirms this.',
+  resolveYourself: () => 'Press Resolve when this is over. Lockstep does not resolve this incident itself.',
+  checkStatus: () => 'Press Status to check the cluster.',
   resolution: (summary: string) => `Resolution: ${summary}`,
-  unverified: (title: string) => `Not seen to end: ${title}`,
-  moreProblems: (count: number) => `${count} more problems`,
+  unverified: (title: string) => `${title} (could not be checked again)`,
   note: ({ actor, author, text, evidence }: TimelineEntry) =>
     `Note from ${toDisplayName(author ?? actor)}: “${truncate(toSingleLine(author === undefined ? text : (evidence ?? '')), MAX_NOTE_LENGTH)}”`,
   precededBy: (run: Run, { opened }: Incident) =>
     `This began ${formatMinutes(opened.at - (run.endedAt ?? 0))} after the ${runNoun(run)} (run ${run.id}).`,
-  openedFor: (title: string) => `Opened for: ${title}`,
-  footnote: ({ id, severity, lead }: Incident, run: string | null, openedAt: string) =>
-    `${run === null ? '' : `Run ${run} · `}Incident ${id} · severity ${severity} · opened ${openedAt}${lead === null ? '' : ` · led by ${toDisplayName(lead)}`}`,
+  pastProblem: (title: string) => `Problem: ${title}`,
+  footnote: ({ id, severity, lead, state }: Incident, run: string | null, openedAt: string) =>
+    `${run === null ? '' : `Run ${run} · `}Incident ${id} · severity ${severity} · opened ${openedAt}${formatLead(lead, state)}`,
   none: (severity: string | null) => `No ${severity === null ? '' : `${severity} `}incidents have been recorded.`,
   columns: () => ['incident', 'cluster', 'state', 'severity', 'opened', 'lead', 'title'],
 } as const;
+
+function formatLead(lead: string | null, state: Incident['state']): string {
+  if (lead !== null) return ` · led by ${toDisplayName(lead)}`;
+  return state === 'resolved' ? '' : ' · unassigned';
+}
 
 /**
  * Formats the time from opening to mitigation or resolution. A reopened incident includes healthy periods, so its

@@ -1,4 +1,6 @@
 /** Text of the status, explanation, history and monitoring cards, and of the app home page. */
+import type { MemberCondition } from '../../domain/diagnosis/member-states.ts';
+import { DAEMON_LABELS } from './values.ts';
 import type { LinkState } from '../../domain/diagnosis/types.ts';
 import type { CheckId } from '../../domain/finding/check-ids.ts';
 import type { CheckResult } from '../../domain/finding/checks.ts';
@@ -66,9 +68,7 @@ export const STATUS_CARD = {
   healthy: () => 'healthy',
   notRunning: (count: number) => `online, but ${plural(count, 'instance is', 'instances are')} not running`,
   runPaused: () => 'online, but a run is paused',
-  apiDown: (outage: string) => `the API is down; ${outage}`,
   allOnline: (total: number) => `${total} of ${plural(total, 'member')} online`,
-  needsAttention: () => 'online, but needs attention',
   moreFindings: (count: number) => plural(count, 'more finding'),
   build: (release: string | null, revision: string | null, pkg: Packaging) =>
     `${pkg.product} ${release ?? '?'}${pkg.hasSnapd ? ` (rev ${revision ?? '?'})` : ''}`,
@@ -82,15 +82,24 @@ export const STATUS_CARD = {
     `cluster database unavailable, using the copy on ${member}'s disk (${age} old)`,
 } as const;
 
+/** In the order of the member table's rows. */
+export const CONDITION_LABELS: Readonly<Record<MemberCondition, string>> = {
+  'crash-looping': DAEMON_LABELS['crash-looping'],
+  stopped: DAEMON_LABELS.stopped,
+  down: '✗ down',
+  unreachable: '? not responding',
+  'not-probed': '? not probed',
+  frozen: '✗ hung',
+  slow: '? overloaded',
+  unknown: DAEMON_LABELS.unknown,
+  'no-database': '✗ no database',
+  'no-quorum': '✗ no quorum',
+  waiting: DAEMON_LABELS.waiting,
+  'half-upgraded': '✗ half upgraded',
+  serving: DAEMON_LABELS.serving,
+};
+
 export const MEMBER_TABLE = {
-  noResponse: () => '? not responding',
-  down: () => '✗ down',
-  notProbed: () => '? not probed',
-  slow: () => '? overloaded',
-  frozen: () => '✗ hung',
-  halfUpgraded: () => '✗ half upgraded',
-  noQuorum: () => '✗ no quorum',
-  noDatabase: () => '✗ no database',
   others: (count: number) => [plural(count, 'other member'), 'various states'],
   /** `recorded` is the count in the cluster database, or null if it is unknown or equals the installed count. */
   extensions: (installed: number | null, isAssumed: boolean, recorded: number | null) => {

@@ -10,8 +10,6 @@ import { getMessages } from '../../procedures/index.ts';
 import { clockTime } from '../../text/time.ts';
 import { type VerbForms, VERBS } from '../../text/verbs.ts';
 
-export { clockTime };
-
 /** Formats a value for a table cell. An unknown value is shown as `?`. */
 export function orUnknown(value: string | number | null): string {
   return value === null ? '?' : String(value);

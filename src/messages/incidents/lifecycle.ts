@@ -10,7 +10,7 @@ export function formatIncidentEvent(event: IncidentEvent): string {
   const { incident } = event;
   switch (event.code) {
     case 'incident-opened':
-      return `Opened incident ${incident} (severity ${event.severity}): ${event.title}`;
+      return `Opened incident ${incident} (severity ${event.severity}): ${event.headline === undefined ? '' : `${event.headline}. Cause: `}${event.title}`;
     case 'incident-acknowledged':
       return `Acknowledged incident ${incident}${formatReasonSuffix(event.why)}`;
     case 'incident-unacknowledged':

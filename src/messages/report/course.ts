@@ -23,7 +23,7 @@ export function listCourse(
   return [
     ...listRevisionChange(subject),
     ...problems,
-    ...listOpening(incident, problems),
+    ...listOpening(subject, incident, problems),
     ...listReopening(subject, incident),
   ];
 }
@@ -83,8 +83,14 @@ function listRevisionChange(subject: ReportSubject): readonly TimedText[] {
 }
 
 /** An opening that merely follows from a problem is left out. */
-function listOpening({ opened, origin }: Incident, problems: readonly TimedText[]): readonly TimedText[] {
-  const isExplained = problems.some(({ at }) => at <= opened.at);
+function listOpening(
+  { record }: ReportSubject,
+  { opened, origin }: Incident,
+  problems: readonly TimedText[],
+): readonly TimedText[] {
+  // A symptom can open the incident shortly before its cause is known.
+  const isExplained =
+    problems.some(({ at }) => at <= opened.at) || record.problems.some(({ from }) => from <= opened.at);
   if (isExplained && origin !== 'person') return [];
   const cause = isExplained ? '' : ' No finding from before that time explains it.';
   return [{ at: opened.at, text: `${formatActor(opened.by)} opened the incident.${cause}` }];

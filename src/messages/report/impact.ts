@@ -2,6 +2,7 @@
 import { toInstanceGroup } from '../../domain/cluster/impact.ts';
 import { toInstanceLabel } from '../../domain/cluster/instances.ts';
 import { groupBy } from '../../domain/common/group-by.ts';
+import type { ProblemKind } from '../../domain/diagnosis/problem-sources.ts';
 import { findImpact } from '../../domain/incident/incident-impact.ts';
 import type { Incident } from '../../domain/incident/incident.ts';
 import { listDowntimes, type InstanceDowntime } from '../../domain/incident/instance-downtime.ts';
@@ -26,12 +27,14 @@ import { getPossibleDowntime, groupDowntimes } from './problems.ts';
 import { formatRoundedDuration, formatRoundedRange, isSameLength } from './rounding.ts';
 
 const MAX_GROUPS = 3;
+const STORAGE_KINDS: ReadonlySet<ProblemKind> = new Set(['pool-unavailable', 'space-low', 'ceph-unhealthy']);
 
 export function listImpactSentences(subject: ReportSubject, incident: Incident): readonly string[] {
   const lanes = buildSwimlanes(subject);
   const downtimes = listDowntimes(subject.record.instances, subject.knownUntil);
   const sentences = [
     ...listStoppedInstances(subject, downtimes),
+    ...listStorageEffect(subject),
     ...listApiSentences(subject, lanes),
     ...listRunningInstances(subject, downtimes),
     ...listMissingMembers(subject, incident, lanes),
@@ -66,11 +69,20 @@ function listStoppedInstances({ record }: ReportSubject, downtimes: readonly Ins
   return sentences;
 }
 
+/** The record counts an instance by its process, which goes on running while its storage fails. */
+function listStorageEffect({ record }: ReportSubject): readonly string[] {
+  const failed = record.problems.filter(({ kind, wasAlert }) => wasAlert && STORAGE_KINDS.has(kind));
+  if (failed.length === 0) return [];
+  const members = [...new Set(failed.flatMap(({ member }) => member ?? []))].toSorted();
+  const where = members.length === 0 ? '' : ` on ${listTruncated(members)}`;
+  return [`Instances that use the affected storage${where} may have been unable to write or to start.`];
+}
+
 /** An instance cannot be managed for as long as its member is out of service, so it gets no figure of its own. */
 function listRunningInstances(subject: ReportSubject, downtimes: readonly InstanceDowntime[]): readonly string[] {
   const { entries, onset, record, runs } = subject;
   if (downtimes.length === 0 && record.unlisted.length === 0) {
-    if (runs.some((run) => formatInstanceFate(run) !== null)) return [];
+    if (runs.some((run) => formatInstanceFate(run) !== null) || listStorageEffect(subject).length > 0) return [];
     const wasProbed = onset !== null || entries.some(({ entry }) => findImpact(entry) !== undefined);
     return [wasProbed ? 'No instance was found to be down.' : 'The effect on instances was not recorded.'];
   }

@@ -8,7 +8,7 @@ import { measureRow, type ProblemRow } from '../../domain/incident/problem-rows.
 import type { ReportSubject } from '../../domain/incident/report-subject.ts';
 import { IMPACT_GROUPS } from '../../domain/cluster/impact.ts';
 import { MINUTE_MS, type DurationRange } from '../../domain/time/units.ts';
-import { capitalize, listTruncated, plural, quoteOutput } from '../../text/grammar.ts';
+import { capitalize, listTruncated } from '../../text/grammar.ts';
 import { formatDuration } from '../../text/time.ts';
 import { formatRunAction } from '../cards/values.ts';
 import { formatPastCondition } from '../impact.ts';
@@ -53,12 +53,6 @@ export function shortenTitle(title: string): string {
 
 export function formatRowTitle({ title, members, sharesTitle }: ProblemRow): string {
   return toVisibleLine(sharesTitle === true && members.length > 0 ? `${title} (${listTruncated(members)})` : title);
-}
-
-/** Quotes the first of the problems that a run has fixed, and counts the others. */
-export function formatFixed(rows: readonly ProblemRow[]): string {
-  const [first = '', ...others] = new Set(rows.map(formatRowTitle));
-  return `${quoteOutput(first)}${others.length === 0 ? '' : ` and ${plural(others.length, 'more problem')}`}`;
 }
 
 /** A problem that was out of sight for longer than this before its end gets a range. */

@@ -5,7 +5,7 @@ import { hasUserTitle, type Incident } from '../../domain/incident/incident.ts';
 import type { ProblemRow } from '../../domain/incident/problem-rows.ts';
 import { findStart } from '../../domain/incident/post-mortem.ts';
 import { measureRows } from '../../domain/incident/problem-series.ts';
-import { getIncidentTitle, type ReportSubject } from '../../domain/incident/report-subject.ts';
+import type { ReportSubject } from '../../domain/incident/report-subject.ts';
 import { buildSwimlanes, findOutages, getMemberDowntime, getOutageDuration } from '../../domain/incident/swimlanes.ts';
 import { MINUTE_MS, type DurationRange } from '../../domain/time/units.ts';
 import { shortenTitle } from './problems.ts';
@@ -28,7 +28,7 @@ export function formatReportTitle(subject: ReportSubject): string {
 }
 
 function formatIncidentTitle(subject: ReportSubject, incident: Incident): string {
-  const title = getIncidentTitle(subject, incident);
+  const { title } = incident;
   const shown = hasUserTitle(incident) ? toVisibleLine(title) : shortenTitle(title);
   return `${incident.cluster}: ${shown} (${formatLength(subject, incident, shown)})`;
 }

@@ -2,7 +2,7 @@
 import { getEntryPayloads } from '../../domain/run/legacy-timeline-text.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { orderTimeline, type OrderedEntry } from '../../domain/timeline/timeline-order.ts';
-import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
+import { isByLockstep, type TimelineEntry } from '../../domain/timeline/timeline.ts';
 import { MEMBER_STATES } from '../../domain/cluster/member-state.ts';
 import { formatDuration } from '../../text/time.ts';
 import { TIMELINE_CARD } from '../cards/timeline.ts';
@@ -35,6 +35,7 @@ const FOLDED_CODES: ReadonlySet<string> = new Set([
 ]);
 
 function isFolded(entry: TimelineEntry): boolean {
+  if (isByLockstep(entry) && entry.says?.[0]?.code === 'incident-title') return true;
   return FOLDED_KINDS.has(entry.kind) || getEntryPayloads(entry).some(({ code }) => FOLDED_CODES.has(code));
 }
 

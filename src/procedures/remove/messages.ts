@@ -60,7 +60,7 @@ export const REMOVE_MESSAGES: ProcedureMessages<'remove'> = {
       ...describe(deleted, 'removed from the cluster with'),
       ...describe(rescued.map(formatInstance), 'moved off'),
     ];
-    return fates.length === 0 ? null : `${fates.join('; ')}.`;
+    return fates.length === 0 ? null : `${fates.join('. ')}.`;
   },
   stageTitle: ({ members }, { steps: [step] }) =>
     step?.call.kind === 'remove-member' ? `Remove ${members.join()} by force` : null,
@@ -260,8 +260,7 @@ function formatRecordList({ members, details: { lost, rescued } }: PlannedOperat
 export function getRemovalReasons(pkg: Packaging): Readonly<Record<string, string>> {
   return {
     'dump-failed': `${pkg.product} did not return a complete dump of the database`,
-    'host-answers':
-      "the dead member's host refuses connections, so it may still run the instances; power it off and retry",
+    'host-answers': "the dead member's host refuses connections, so it may still run the instances",
     'member-answers': "the dead member's cluster port answers, so it is not dead",
     'member-gone': 'the dead member is no longer in the nodes table',
     'member-joined': 'the member has finished joining, so its row was not deleted',
@@ -270,8 +269,7 @@ export function getRemovalReasons(pkg: Packaging): Readonly<Record<string, strin
     'port-unknown': "the dead member's cluster port could not be tested, which needs curl",
     'raft-entry-in-use': 'the raft entry belongs to a member of the cluster',
     'raft-entry-remains': 'the raft configuration still has the entry',
-    'records-changed':
-      'the member has other records than the plan lists, so it was not removed; abort the run and request a new plan',
+    'records-changed': 'the member has other records than the plan lists, so it was not removed',
     'removal-failed': `${pkg.product} did not remove the member`,
     'removal-running': `${pkg.product} is still removing the member and copying images`,
     'rescue-failed': `${pkg.product} could not move every instance (a plan with --no-rescue gives them up)`,

@@ -41,7 +41,7 @@ describe('after an acknowledgment', () => {
     const from = team.messages.length;
     await crash(team, ['m3']);
     const [announcement] = listTopLevel(team.messages.slice(from));
-    expect(announcement).toMatchObject(saying(/incident i\w+ is now critical/, { tone: 'danger' }));
+    expect(announcement).toMatchObject(saying(/the API is down\. Incident i\w+ is now critical/, { tone: 'danger' }));
     expect(await team.listIncidents()).toMatchObject([{ state: 'open', lead: expect.stringContaining('Ada') }]);
     expect(listLabels(card)).toEqual(['Acknowledge', 'Plan recovery']);
     expect(listCalls(await team.watch(16))).toMatchObject([saying(/critical incident has not been acknowledged/)]);
@@ -201,7 +201,7 @@ test('the approver hears what is down, the requester that the plan has expired, 
   await team.watch(1);
   expect(listCalls(team.messages).at(-1)).toMatchObject({
     mentions: ['slack:U2'],
-    summary: expect.stringMatching(/approval needed.*database has no quorum/),
+    summary: expect.stringMatching(/approval needed.*\. The API is down\.$/),
   });
   expect(listCalls(await team.watch(18)).map(({ mentions }) => mentions)).toEqual([
     ['slack:U2'],

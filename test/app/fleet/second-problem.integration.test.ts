@@ -42,7 +42,6 @@ test('a repair of one member leaves the incident of a dead host red, and the rep
   expect(report).toMatch(/Severity: critical \(at first major\)/);
   expect(readRows(report, 'Problems')).toEqual([
     expect.stringMatching(/^\| m2 is down \|.*about 1 h 59 min \| Went away/),
-    expect.stringMatching(/^\| The database has no quorum.*\| Starting LXD/),
     expect.stringMatching(/m1.*\| Starting LXD/),
   ]);
   expect(readRows(report, 'Instances')[0]).toMatch(/^\| db2, web2 \| Were down \| 1 h 58 min to 1 h 59 min/);

@@ -9,7 +9,7 @@ test('is a warning that can be accepted, then an incident that names its instanc
   poolFreeGib.m2 = 90;
   const [warning] = await team.watch();
   expect(warning).toMatchObject(
-    saying(/running out on m2 for storage pool local: 90 GiB of 1000 GiB free.*Now: Delete snapshots/s, {
+    saying(/running out on m2 for storage pool local\s+90 GiB of 1000 GiB free.*Now: Delete snapshots/s, {
       mentions: [],
     }),
   );
@@ -18,7 +18,7 @@ test('is a warning that can be accepted, then an incident that names its instanc
   expect(await team.watch()).toEqual([]);
   poolFreeGib.m2 = 0;
   expect(listCalls(await team.watch())).toMatchObject([
-    saying(/local is full on m2: (web2 and db2|db2 and web2) cannot write/),
+    saying(/local is full on m2\s+(web2 and db2|db2 and web2) cannot write/),
   ]);
   poolFreeGib.m2 = 300;
   await team.watch(4);
@@ -89,5 +89,5 @@ test.for([
   const said = await team.store.listTimeline({ cluster: 'prod', kind: 'watch-said' });
   expect(said.length).toBeGreaterThan(30);
   expect(posted.length).toBeLessThanOrEqual(5);
-  expect(posted.at(-1)).toMatchObject(saying(new RegExp(`${said.length - 4} more problems .*explain prod`)));
+  expect(posted).toContainEqual(expect.objectContaining(saying(new RegExp(`${said.length - 4} more problems`))));
 });

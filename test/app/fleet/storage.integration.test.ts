@@ -18,7 +18,7 @@ test('a suspended zpool is an incident until it is resumed, and no instance move
   const { team, pools, answer } = await startWithPools('mirror');
   pools.m2 = 'incus-zpool-suspended/mirror';
   expect(listCalls(await team.watch())).toMatchObject([
-    saying(/local is suspended on m2: (web2 and db2|db2 and web2) cannot write/),
+    saying(/local is suspended on m2\s+(web2 and db2|db2 and web2) cannot write/),
   ]);
   expect(await answer('ok-to-stop prod m1')).toMatchObject(saying(/not safe.*to m2, where a storage pool/s));
   expect(await answer('evacuate prod m2')).toMatchObject(saying(/local on m2 has failed/));

@@ -14,7 +14,7 @@ test('sends a warning with its text, and the outcome of a rejected plan and of a
   const find = (name) => team.events.filter(({ event }) => event === name);
   expect(find('run.ended').map(({ outcome }) => outcome)).toEqual(['rejected', 'succeeded']);
   expect(find('warning')).toMatchObject([
-    saying(/^prod: Ceph is not healthy: “1 osds down”/, { finding: 'ceph-unhealthy' }),
+    saying(/^prod: Ceph is not healthy \(OSD_DOWN\): “1 osds down”/, { finding: 'ceph-unhealthy' }),
   ]);
   expect(find('notice')).toMatchObject([{ finding: 'auto-refresh-not-held' }]);
 });

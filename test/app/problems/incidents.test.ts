@@ -23,7 +23,7 @@ test('an incident about Ceph stays open while Ceph is silent or has no key, and 
   world.services.cephKeys = ['m3'];
   await world.monitor.watch(2);
   expect(await listStates(world)).toEqual(['resolved']);
-  expect(world.monitor.posts.at(-1).text).toMatch(/Still open: Ceph is not healthy.*application/);
+  expect(world.monitor.posts.at(-1).text).toMatch(/Still open: Ceph is not healthy \(POOL_APP_NOT_ENABLED\)/);
   expect(readPosts(world)).not.toContain('healthy again');
 });
 
@@ -147,14 +147,14 @@ test('only a heartbeat after the first SSH failure shows that a host is running'
   expect(await explain()).toContain('so LXD is running there');
 });
 
-test('an escalated incident still says what it was opened for', async () => {
+test('the card of an escalated incident names each problem while it lasts', async () => {
   const world = await startSimulated();
   await play(world, 'start', 'm3 crashes');
   const [incident] = await world.monitor.listIncidents();
   await play(world, 'start', 'an OSD is full');
-  expect(await world.monitor.readCard(incident)).toContain(`• ${incident.title}`);
+  expect(await world.monitor.readCard(incident)).toMatch(/^prod: LXD has failed on m3 • Ceph .*full osd/);
   await play(world, 'end', 'm3 crashes');
-  expect(await world.monitor.readCard(incident)).toContain(`Opened for: ${incident.title}`);
+  expect(await world.monitor.readCard(incident)).toMatch(/^prod: Ceph is not healthy (?!.*m3)/);
 });
 
 test('the incident of a cluster that leaves the configuration ends with that reason', async () => {
@@ -207,7 +207,7 @@ test('the thread says what a resolution leaves open, and the next incident is he
   await play(world, 'start', 'two OVN servers are killed');
   expect(readPosts(world)).toContain('Still open: Ceph is not healthy');
   expect(world.monitor.posts.findLast(({ mentions }) => mentions).text).toMatch(/^prod: OVN's/);
-  expect(readPosts(world)).toContain("(1) repair Ceph, (2) repair OVN's databases");
+  expect(readPosts(world)).toMatch(/Detected: OVN.* Now: +See what Ceph reports.* Then repair OVN's databases/);
 });
 
 test('an incident does not inherit the impact of an earlier one', async () => {
@@ -225,9 +225,9 @@ test('status names a critical Ceph problem whose only reader cannot be reached',
   const world = await startSimulated();
   await play(world, 'start', 'an OSD is full');
   injectFault(world.simulation, world.simulation.member('m1'), 'ssh lost');
-  expect((await readStatus(world)).text).toContain('full osd');
+  expect((await readStatus(world)).text).toContain('OSD_FULL');
   const [reply] = await world.monitor.type('incident resolve prod');
-  expect(reply.text.match(/full osd|and \d+ more/g)).toEqual(['full osd']);
+  expect(reply.text.match(/OSD_FULL|\d+ more/g)).toEqual(['OSD_FULL']);
 });
 
 test('the return of the first OVN server mentions nobody', async () => {

@@ -187,11 +187,11 @@ describe('an incident opened by monitoring', () => {
     const output = await readNotifications();
     const id = (await world.store.findOpenIncident(PROD.name))?.id ?? '?';
     expect(output).toContain(
-      `● prod: LXD is down on all 3 members (unassigned) ${TITLE}. Now: Plan the recovery. Incident ${id} · severity critical · opened 04:40 UTC`,
+      `● prod: LXD is down on all 3 members ${TITLE}. Now: Lower the recorded API extension count (press Plan recovery). Incident ${id} · severity critical · opened 04:40 UTC`,
     );
     expect(output).toContain('[2] Plan recovery');
-    expect(output).toContain(`${TITLE}. LXD exits at every start`);
-    expect(output).toMatch(/Next: Lower the recorded API extension count: .*recover prod/);
+    expect(output).toContain('Detected: Version skew after a downgrade. LXD exits at every start');
+    expect(output).toMatch(/Now: Lower the recorded API extension count: .*recover prod/);
     const [alert] = await world.store.listTimeline({ kind: 'watch-said' });
     expect(alert.evidence).toContain('m1 [row] m1: schema 73, api_extensions 402');
     const timeline = await runCommand(`timeline ${id}`);
@@ -210,7 +210,7 @@ describe('an incident opened by monitoring', () => {
     }
     await readNotifications();
     const all = printed.join('\n').replace(/[\s┊]+/g, ' ');
-    expect(all.split('(unassigned)').length - 1).toBe(1);
+    expect(all.split('· unassigned').length - 1).toBe(1);
     expect(all.split('LXD exits at every start').length - 1).toBe(1);
     for (const observation of [HEALTHY, HEALTHY, HEALTHY]) {
       await probe(observation);

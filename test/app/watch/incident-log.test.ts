@@ -32,7 +32,7 @@ test('the log is read once when the incident opens, and again when it reopens', 
   await probeThrice(withDaemons('serving', 'stopped'));
   const [incident, ...others] = await world.store.listIncidents({});
   expect(others).toEqual([]);
-  const notes = await world.store.listTimeline({ kind: 'note' });
+  const notes = (await world.store.listTimeline({ kind: 'note' })).filter(({ member }) => member !== null);
   expect(notes).toMatchObject([
     { incident: incident?.id, member: 'm2', evidence: expect.stringContaining('version is behind') },
     { incident: incident?.id, member: 'm3' },

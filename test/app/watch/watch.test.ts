@@ -172,7 +172,7 @@ test('announces once that an incident got worse, and mentions the configured use
   expect(await store.findIncident(incident!.id)).toMatchObject({ state: 'open', severity: 'critical' });
   const worse = await store.listTimeline({ kind: 'incident-worsened' });
   expect(worse.map(({ text }) => text)).toEqual([
-    expect.stringMatching(/^Incident i\w+ was escalated to severity critical: Version skew after a downgrade/),
+    expect.stringMatching(/^Incident i\w+ was escalated to severity critical: LXD is down on all 3 members/),
   ]);
   const clusters = [{ ...CLUSTER, notify: ['slack:group:S1'] }];
   const presenter = createCardRenderer({ ...fixture.deps, clusters, tokenKey: 'key' });

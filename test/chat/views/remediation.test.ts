@@ -10,7 +10,6 @@ import { commandsAfterStatus } from '../../../src/chat/views/next-commands.ts';
 import { statusData, statusMessage } from '../../../src/chat/views/status.ts';
 import { diagnose } from '../../../src/advice/triage.ts';
 import { assessDiagnosis } from '../../../src/domain/watch/assessment.ts';
-import { formatAlert } from '../../../src/messages/watch.ts';
 import { combineFaults, FULL_DISK } from '../../support/observation/faulty-observation.ts';
 import { buildObservation, NOW, threeMemberSpecs } from '../../support/observation/observation.ts';
 import { cluster, READY_NO_DATABASE, STOPPED } from '../../support/decisions/fault-table.ts';
@@ -45,7 +44,7 @@ test('the status card has the commands of the first step only, and no recovery b
   expect(listLines(statusMessage(view)).filter((line) => /^(?:Now|Then|\$)/.test(line))).toEqual([
     'Now: Free up disk space on m2, but delete nothing in /var/snap/lxd/common/lxd/database.',
     '$ df -h /var/snap/lxd/common',
-    'Then: start LXD on m2',
+    'Then start LXD on m2.',
   ]);
   expect(commandsAfterStatus('prod', triage)).toEqual(['explain prod', 'status prod']);
 });
@@ -59,9 +58,11 @@ test('the explanation says what a later step needs', () => {
 test('the explanation has each step under its own finding, in the order of the steps', () => {
   const { blocks } = explanationMessage('prod', triage, FULL_DEPTH);
   const outline = blocks.map((block) => (block.kind === 'heading' ? `# ${block.text}` : toLine(block)));
-  expect(outline.filter((line) => /^(?:# (?!Checks)|Now: |Then: |Do this in order)/.test(line))).toEqual([
+  expect(outline.filter((line) => /^(?:# (?!Checks)|Now: |Then: |\d\. |Do this in order)/.test(line))).toEqual([
     expect.stringMatching(/^# .*prod: .*disk/i),
-    expect.stringMatching(/^Do this in order: \(1\) free up disk space on m2, \(2\) start LXD on m2/),
+    'Do this in order:',
+    '1. Free up disk space on m2',
+    '2. Start LXD on m2',
     expect.stringMatching(/^Now: Free up disk space on m2/),
     expect.stringMatching(/^# .*LXD is stopped on m2/),
     expect.stringMatching(/^Then: Start LXD on m2/),
@@ -90,14 +91,9 @@ test('status, explain and a refusal have the same list in JSON', () => {
   );
 });
 
-test('the first alert of a notification names the steps in order', () => {
+test('a notification has the steps in order', () => {
   const [notification] = play(times(2, assessDiagnosis(triage, NOW))).sent;
-  const texts =
-    notification?.kind === 'trouble'
-      ? notification.alerts.map((alert) => formatAlert(alert, { stuck: null, isFlapping: false }, SNAP_LXD))
-      : [];
-  expect(texts[0]).toContain('(1) free up disk space on m2, (2) start LXD on m2');
-  expect(texts[1]).not.toContain('(1)');
+  expect(notification.steps.map(({ action }) => action)).toEqual(['free-disk-space', 'start-daemon']);
 });
 
 test('the matrix folds equal members into one column', () => {

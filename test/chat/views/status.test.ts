@@ -3,7 +3,6 @@ import { expect, test } from 'vitest';
 import { MAX_CARD_LINES } from '../../../src/chat/budget.ts';
 import { memberRows } from '../../../src/chat/views/members.ts';
 import { statusMessage } from '../../../src/chat/views/status.ts';
-import { getPackaging, SNAP_LXD } from '../../../src/domain/observation/packaging.ts';
 import { assessImpact } from '../../../src/domain/problems/instances.ts';
 import { diagnose } from '../../../src/advice/triage.ts';
 import { countCardLines } from '../../tools/gallery/budget.ts';
@@ -61,16 +60,13 @@ test('an instance that the headline names is not named again', () => {
 
 test('only numbered members are shown as a range', () => {
   const formatNames = (names) =>
-    memberRows(
-      diagnose(buildObservation({ members: names.map((name) => ({ name })) }), RELEASES).members,
-      SNAP_LXD,
-    )[0][0];
+    memberRows(diagnose(buildObservation({ members: names.map((name) => ({ name })) }), RELEASES))[0][0];
   expect(formatNames(['node01', 'node02', 'node03', 'node04', 'node05', 'node06'])).toBe('node01 to node06');
   expect(formatNames(['amber', 'basalt', 'cobalt', 'dolomite', 'emery', 'flint'])).not.toContain(' to ');
 });
 
 test('a recorded API extension count is shown only if the daemon compares it', () => {
-  const { members } = diagnose(buildObservation({ members: [{ name: 'm1' }], rows: 300 }), RELEASES);
-  expect(memberRows(members, SNAP_LXD).join()).toContain('database expects 300');
-  expect(memberRows(members, getPackaging({ packaging: 'deb-incus' })).join()).not.toContain('database expects');
+  const diagnosis = diagnose(buildObservation({ members: [{ name: 'm1' }], rows: 300 }), RELEASES);
+  expect(memberRows(diagnosis).join()).toContain('database expects 300');
+  expect(memberRows({ ...diagnosis, packaging: 'deb-incus' }).join()).not.toContain('database expects');
 });

@@ -113,7 +113,7 @@ test.each<[string, State, ByMember]>([
 test('names the silent hosts if no database says which instances ran there', () => {
   const silent = { reach: UNREACHABLE };
   const impact = assess({ members: { m1: { daemon: 'waiting' }, m2: silent, m3: silent }, rows: null });
-  expect(formatImpact(impact)).toBe('web1 still runs but cannot be managed; the instances on m2 and m3 may be down.');
+  expect(formatImpact(impact)).toBe('web1 still runs but cannot be managed. The instances on m2 and m3 may be down.');
   expect(assess({ members: { m1: silent, m2: silent, m3: silent } })).toEqual(NO_IMPACT);
 });
 

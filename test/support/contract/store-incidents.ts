@@ -149,11 +149,11 @@ export function incidentContract(get: () => Store): void {
   test.each([
     ['watch', 'm3 is down'],
     ['person', 'no member responds'],
-  ])('an incident that %s opened has the title "%s" after a more severe problem', async (origin, title) => {
-    await get().openIncident(anOpenRequest({ origin, severity: 'minor' }));
-    const change = { kind: 'worsen', severity: 'major', why: 'm3 is down' } as const;
+  ])('an incident that %s opened has the title "%s" after Lockstep has renamed it', async (origin, title) => {
+    await get().openIncident(anOpenRequest({ origin }));
+    const change = { kind: 'rename', title: 'm3 is down' } as const;
     await get().changeIncident({ incident: INCIDENT_A, change, attribution: BY_BOB });
-    expect(await get().findIncident(INCIDENT_A)).toMatchObject({ severity: 'major', title });
+    expect(await get().findIncident(INCIDENT_A)).toMatchObject({ title });
   });
 
   test('a run request that reopens an incident for a more severe problem raises its severity', async () => {
@@ -161,7 +161,7 @@ export function incidentContract(get: () => Store): void {
     await get().changeIncident({ incident: INCIDENT_A, change: { kind: 'mitigate', why: null }, attribution: BY_BOB });
     const problem = { severity: 'critical', title: 'no quorum' } as const;
     await get().openIncident(anOpenRequest({ id: INCIDENT_B, origin: 'recover', ...problem }));
-    expect(await get().findIncident(INCIDENT_A)).toMatchObject({ state: 'open', ...problem });
+    expect(await get().findIncident(INCIDENT_A)).toMatchObject({ state: 'open', severity: 'critical' });
   });
 
   test('reopens the last incident within the grace period and opens a new one after it', async () => {

@@ -67,7 +67,7 @@ const ANSWERS: Readonly<Record<string, Answer>> = {
     findings: ['warning ceph-unhealthy '],
     says: [/OSD_DOWN/, /^(?!.*mute)/],
     next: /repair that/,
-    posted: /not healthy: “1 osds down; Degraded/,
+    posted: /not healthy \(OSD_DOWN\): “1 osds down; Degraded/,
   },
   'incus3985-ovn-was-down-at-creation': {
     findings: ['warning network-unavailable m1,m2,m3,m4'],

@@ -2,6 +2,8 @@
  * Stories about monitoring: weeks of overlapping faults of hosts, Ceph, OVN and instances, mutes, resolved incidents and runs. They are judged only by
  * the messages that reach the channel, against the outages that the simulator really had.
  */
+import { renderMessage } from '../../../src/adapters/console/render.ts';
+import { PLAIN } from '../../../src/adapters/console/style.ts';
 import { servesDatabase } from '../../simulator/model-readers.ts';
 import { createHosts, injectFault, repairHost, repairNetwork } from './hosts.ts';
 import { startService } from './service.ts';
@@ -186,7 +188,8 @@ export async function exploreAlerts(story: AlertStory): Promise<Exploration> {
     now.mentionedAt = world.state.now;
     if (current.length === 0) violate('false alarm', text);
     else if (text.includes('has not been acknowledged') && quietMs >= MIN_REPEAT_MS) return;
-    else if (fresh.length === 0 && !now.hasNewFault && !text.includes('escalated')) violate('mentioned twice', text);
+    else if (fresh.length === 0 && !now.hasNewFault && !/[Nn]ow (?:major|critical)/.test(text))
+      violate('mentioned twice', text);
     now.hasNewFault = false;
     reached.add(fresh.length < current.length ? 'outage during another' : 'outage');
     for (const outage of fresh) outage.isMentioned = true;
@@ -195,10 +198,11 @@ export async function exploreAlerts(story: AlertStory): Promise<Exploration> {
   const slack = {
     platform: 'slack',
     async post(_to, { message, calls = [] }, id) {
-      if (calls.includes(NOTIFIED)) judge(message.summary);
-      else log(`  ${message.summary}`);
+      const text = renderMessage({ ...message, actions: [] }, { width: Infinity, style: PLAIN }).join(' ');
+      if (calls.includes(NOTIFIED)) judge(text);
+      else log(`  ${text}`);
       const isWrong = troubles.size > 0 || outages.some(({ endedAt }) => endedAt === null);
-      if (isWrong && message.summary.includes('healthy again')) violate('false all-clear', message.summary);
+      if (isWrong && text.includes('healthy again')) violate('false all-clear', text);
       return { kind: 'delivered', externalId: id };
     },
     edit: async (_to, externalId) => ({ kind: 'delivered', externalId }),

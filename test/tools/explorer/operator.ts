@@ -6,6 +6,7 @@ import type { SimulatedMember } from '../../../src/simulator/model/types.ts';
 import { peekLog } from '../../simulator/model-readers.ts';
 import { REINSTALLATION, runCommand } from '../../simulator/model-shell.ts';
 import type { Simulation } from '../../simulator/simulation.ts';
+import { judgeHeadline } from './card-truth.ts';
 import { type AdviceTruth, findData, listRequests, readCodeBlocks } from './advice-truth.ts';
 import { hasSsh } from './hosts.ts';
 import type { Service } from './service.ts';
@@ -169,6 +170,16 @@ export class Operator {
   }
 
   /** Returns the first step, with the Lockstep command that it offers or names as a last resort. */
+  #checkHeadline(headline: string, { members, findings }: StatusData): void {
+    const removed = findings.flatMap((finding) => (finding.kind === 'stale-entry' ? finding.members : []));
+    const current = members.map(({ name }) => name).filter((name) => !removed.includes(name));
+    const fault = judgeHeadline(
+      headline,
+      this.#service.listProbedMembers().filter(({ name }) => current.includes(name)),
+    );
+    if (fault !== null) throw new Violation('false headline', `${headline}: ${fault}`);
+  }
+
   async readStatus(): Promise<{ step?: RemediationStepData; offered?: string }> {
     const cards = await this.#type('status prod');
     const status: StatusData = findData(cards, 'status');
@@ -176,6 +187,7 @@ export class Operator {
     this.#log(`> status: ${status.findings.map(({ kind, members }) => `${kind} ${members.join()}`).join('; ')}`);
     for (const { kind } of status.findings) this.seen.add(kind);
     this.#truth.checkStatus(status, this.#service.listProbedCopies());
+    this.#checkHeadline(cards.findLast(({ data }) => data === status).message.summary, status);
     for (const card of cards)
       if (['status', 'explanation'].includes(card.data?.kind)) this.#truth.checkStatements(readText(card));
     this.#unpasted = step === undefined ? [] : listShellCommands(step);

@@ -27,7 +27,8 @@ import { createManualTimers, flushEventLoop } from '../../engine/model/gates.ts'
 import { composeProcess } from '../../engine/model/process.ts';
 import { hasSsh } from './hosts.ts';
 import { TimelineTruth } from './timeline-truth.ts';
-import type { Truth } from './truth.ts';
+import { type Truth, Violation } from './truth.ts';
+import { judgeMessage, readMembers } from './card-truth.ts';
 import { watchOnce } from '../../../src/app/watch/watch-once.ts';
 import { INITIAL_WATCH_STATE } from '../../../src/domain/watch/watch-state.ts';
 import type { Story } from './story.ts';
@@ -121,7 +122,24 @@ export function startService(simulation: Simulation, truth: Truth, { watchEveryS
           : readEach(names, (one) => ({ facts: ok(readMaintenanceFacts(world, one)) }), { facts: err('timed out') }),
     },
   };
+  /** An explanation has a section for each finding, and two of them can end in the same sentence. */
+  function judge({ message, data }: RenderedMessage): void {
+    const fault = data?.kind === 'explanation' ? null : judgeMessage(message);
+    if (fault !== null) errors.push(new Violation('garbled card', `${message.summary}: ${fault}`));
+  }
+  const slack: ChatPort | undefined = channel && {
+    ...channel.slack,
+    post(to, card, id) {
+      judge(card);
+      return channel.slack.post(to, card, id);
+    },
+    edit(to, id, card) {
+      judge(card);
+      return channel.slack.edit(to, id, card);
+    },
+  };
   const deliver = (card: RenderedMessage, externalId = nextId()) => {
+    judge(card);
     cards.push(card);
     return Promise.resolve({ kind: 'delivered', externalId } as const);
   };
@@ -140,10 +158,11 @@ export function startService(simulation: Simulation, truth: Truth, { watchEveryS
   }
 
   /** The last probe of a command. While `isReplayed`, commands get it again, and do not wait for another. */
-  const last = { observation: null, running: [], isReplayed: false };
+  const last = { observation: null, running: [], members: [], isReplayed: false };
   async function probeForCommand(cluster) {
     if (last.isReplayed) return last.observation;
     last.running = truth.listRunningCopies();
+    last.members = readMembers(simulation);
     last.observation = await probe(cluster);
     return last.observation;
   }
@@ -169,7 +188,7 @@ export function startService(simulation: Simulation, truth: Truth, { watchEveryS
       },
       chat,
       outboxTimers: createManualTimers(),
-      ...(channel === undefined ? { holdsCards: true } : { slack: channel.slack }),
+      ...(channel === undefined ? { holdsCards: true } : { slack }),
       nextId,
       errors,
     });
@@ -267,6 +286,7 @@ export function startService(simulation: Simulation, truth: Truth, { watchEveryS
       return runUntil(() => counts.steps >= goal);
     },
     type,
+    listProbedMembers: () => last.members,
     listProbedCopies: () => last.running,
     probe: () => probeForCommand(clusters[0]),
     /** Answers a command in the state of the last command's probe, and in no simulated time. */

@@ -1,6 +1,7 @@
 /** Checks what the timeline states against the simulator's own state. It reads the entries' codes, not their text. */
 import { findImpact } from '../../../src/domain/incident/incident-impact.ts';
-import { isMoreSevere, type Incident } from '../../../src/domain/incident/incident.ts';
+import { loadIncidentRecord } from '../../../src/app/problems/stored-incident-record.ts';
+import type { Incident } from '../../../src/domain/incident/incident.ts';
 import { isByLockstep, type TimelineEntry } from '../../../src/domain/timeline/timeline.ts';
 import type { Store } from '../../../src/ports/store.ts';
 import { canWrite } from '../../../src/simulator/model/raft.ts';
@@ -71,11 +72,18 @@ export class TimelineTruth {
     }
     for (const incident of await store.listIncidents({})) {
       const before = this.#incidents.get(incident.id) ?? incident;
-      const mayBeRenamed = isMoreSevere(incident.severity, before.severity);
-      demand(incident.title === before.title || mayBeRenamed, 'incident renamed', incident.title);
+      if (incident.title !== before.title) await checkNewTitle(store, before, incident);
       this.#incidents.set(incident.id, incident);
     }
   }
+}
+
+/** Only an unresolved incident is renamed, and only after one of its own problems. */
+async function checkNewTitle(store, before, incident): Promise<void> {
+  const { problems } = await loadIncidentRecord(store, incident);
+  const isOwn = problems.some(({ title, former }) => [title, former?.title].includes(incident.title));
+  const wasResolved = before.state === 'resolved' && incident.reopens === before.reopens;
+  demand(isOwn && !wasResolved, 'incident renamed', incident.title);
 }
 
 function isTrue(entry: TimelineEntry, probe: Snapshot): boolean {

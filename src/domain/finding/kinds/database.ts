@@ -32,7 +32,7 @@ export const DATABASE_KINDS: KindTable<DatabaseParams> = {
     refusal: 'probe-incomplete',
     blocksVersionChange: true,
     unhealthy: true,
-    problem: { ...DAEMON_FAULT, blocksRequests: true, followsAbsence: true },
+    problem: { ...DAEMON_FAULT, blocksRequests: true, followsAbsence: true, isSymptom: true },
   },
   'member-unresponsive': {
     check: 'database',
@@ -41,13 +41,13 @@ export const DATABASE_KINDS: KindTable<DatabaseParams> = {
     blocksVersionChange: true,
     rolling: true,
     unhealthy: true,
-    problem: { ...DAEMON_FAULT, blocksRequests: true, followsAbsence: true },
+    problem: { ...DAEMON_FAULT, blocksRequests: true, followsAbsence: true, isSymptom: true },
   },
   'database-slow': {
     check: null,
     role: 'advisory',
     startHazard: null,
     rolling: true,
-    problem: { ...SUSPECT_RISK, followsAbsence: true },
+    problem: { ...SUSPECT_RISK, followsAbsence: true, isSymptom: true },
   },
 };

@@ -72,7 +72,7 @@ export const PROBE_KINDS: KindTable<ProbeParams> = {
     blocksVersionChange: true,
     rolling: true,
     recoverable: false,
-    problem: { ...FAULT, followsAbsence: true },
+    problem: { ...FAULT, followsAbsence: true, isSymptom: true },
     findCheck: ({ of }) => INCOMPLETE_PROBE_CHECKS[of],
     // A member that is busy with Lockstep's own step is unknown, which is not a problem of the cluster.
     isProblem: ({ of }) => of !== 'busy',
@@ -85,7 +85,7 @@ export const PROBE_KINDS: KindTable<ProbeParams> = {
     startHazard: null,
     rolling: true,
     recoverable: false,
-    problem: { ...SUSPECT_RISK, followsAbsence: true },
+    problem: { ...SUSPECT_RISK, followsAbsence: true, isSymptom: true },
     findCheck: ({ check }) => check,
     findSubject: ({ check }) => check,
   },

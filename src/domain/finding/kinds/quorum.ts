@@ -66,7 +66,7 @@ export const QUORUM_KINDS: KindTable<QuorumParams> = {
     blocksVersionChange: true,
     rolling: true,
     unhealthy: true,
-    problem: { ...DAEMON_FAULT, isClusterWide: true, blocksRequests: true, followsAbsence: true },
+    problem: { ...DAEMON_FAULT, isClusterWide: true, blocksRequests: true, followsAbsence: true, isSymptom: true },
     findNamedCause: (says) => (says.of === 'apart' && says.trouble !== null ? 'peers' : null),
     // The finding names the voters that are missing, so it includes its own cause.
     findExplainedCheck(says) {
@@ -80,6 +80,6 @@ export const QUORUM_KINDS: KindTable<QuorumParams> = {
     role: 'advisory',
     startHazard: null,
     rolling: true,
-    problem: { ...DAEMON_FAULT, followsAbsence: true },
+    problem: { ...DAEMON_FAULT, followsAbsence: true, isSymptom: true },
   },
 };

@@ -199,7 +199,7 @@ describe('crash loop not caused by version skew', () => {
     const spec = { members: threeMemberSpecs({}, { m2: { daemon: 'failed', facts: { log } } }) } as const;
     expect(otherCauses(spec.members)).toEqual([]);
     expect(requireSingleFinding(spec, 'unit-failed-or-disabled')).toMatchObject({
-      title: expect.stringMatching(/gave up .* on m2: “x”$/),
+      title: expect.stringMatching(/has failed on m2: “x”$/),
       next: expect.stringContaining('On m2, install LXD 4.0 first'),
     });
     expect(otherCauses(threeMemberSpecs({}, { m2: { daemon: 'waiting', facts: { log } } }))).toEqual([]);

@@ -92,7 +92,7 @@ describe('snap hold and health', () => {
   test('reports a refresh hold that expires soon, but not a long one', () => {
     const spec = withFacts({ snap: { ...snap, held: true, heldUntil: NOW + HOUR } });
     expect(summarizeSpecFindings(spec)).toEqual(['info auto-refresh-not-held m2']);
-    expect(requireSingleFinding(spec, 'auto-refresh-not-held').title).toContain('expires at 2026-11-23 05:40Z');
+    expect(requireSingleFinding(spec, 'auto-refresh-not-held').title).toContain('expires at Mon 23 Nov 05:40 UTC');
     expect(listFindingKinds(withFacts({ snap: { ...snap, held: true, heldUntil: NOW + 900 * HOUR } }))).toEqual([
       'in-step',
     ]);

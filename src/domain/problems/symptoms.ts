@@ -1,0 +1,68 @@
+/**
+ * Decides whether another problem explains a symptom. Such a symptom stays in the record, the JSON and `explain`, and gets
+ * no line, title or cause of its own anywhere else.
+ */
+import type { ProblemKind } from '../diagnosis/problem-sources.ts';
+import type { Diagnosis } from '../diagnosis/types.ts';
+import type { CheckId } from '../finding/check-ids.ts';
+import { getFindingTraits, getProblemTraits } from '../finding/finding-kinds.ts';
+import type { Finding } from '../finding/finding.ts';
+import { isLossOfSight, listSightings } from './sightings.ts';
+
+export interface Candidate {
+  readonly kind: ProblemKind;
+  /** Null for a problem of the whole cluster. */
+  readonly member: string | null;
+  readonly isAlert: boolean;
+}
+
+/** A member that fails one of these checks can lose the database. Its pools and networks have no such effect. */
+const CHECKS_OF_CAUSES: ReadonlySet<CheckId | null> = new Set([
+  'ssh',
+  'host',
+  'snap',
+  'daemon',
+  'membership',
+  'certificates',
+  'peers',
+  'quorum',
+  'versions',
+]);
+
+export function explains(cause: Candidate, symptom: Candidate): boolean {
+  if (!getProblemTraits(symptom.kind).isSymptom) return false;
+  if (cause.kind === 'outage' || cause.kind === symptom.kind || !cause.isAlert) return false;
+  const { check, inconclusive } = getFindingTraits(cause.kind);
+  if (inconclusive === true || !CHECKS_OF_CAUSES.has(check)) return false;
+  // A member that could not be read may itself be the cause, unless it has a problem that is known.
+  if (isLossOfSight(symptom.kind)) return cause.member === symptom.member;
+  // A certificate that only clients reject names no member, and keeps none from the database.
+  if (cause.member === null) return check !== 'certificates';
+  return symptom.member === null || cause.member === symptom.member;
+}
+
+/** Leaves out the symptoms that one of `all` explains. */
+export function withoutSymptoms<Problem extends Candidate>(
+  problems: readonly Problem[],
+  all: readonly Candidate[] = problems,
+): readonly Problem[] {
+  const alerts = all.filter(({ isAlert }) => isAlert);
+  return problems.filter((problem) => !alerts.some((cause) => explains(cause, problem)));
+}
+
+/** Whether the open problems explain all that an alert or a warning is about. */
+export function isExplainedAlert(
+  { conditions }: { readonly conditions: readonly Omit<Candidate, 'isAlert'>[] },
+  problems: readonly Candidate[],
+): boolean {
+  const symptoms = conditions.map((condition) => ({ ...condition, isAlert: false }));
+  return withoutSymptoms(symptoms, problems).length === 0;
+}
+
+/** Lists the findings, except those all of whose problems are explained symptoms. */
+export function listCauseFindings(diagnosis: Diagnosis): readonly Finding[] {
+  const sightings = listSightings(diagnosis);
+  const withProblems = new Set(sightings.map(({ finding }) => finding));
+  const causes = new Set(withoutSymptoms(sightings).map(({ finding }) => finding));
+  return diagnosis.findings.filter((finding) => causes.has(finding) || !withProblems.has(finding));
+}

@@ -1,0 +1,83 @@
+/** What monitoring says when an incident's problems end: some of them, all but its instances, or all. */
+import type { InstanceImpact } from '../../domain/cluster/impact.ts';
+import { groupBy } from '../../domain/common/group-by.ts';
+import type { ProblemRow } from '../../domain/incident/problem-rows.ts';
+import type { WatchNotification } from '../../domain/watch/notifications.ts';
+import { inflect, joinSentences, listAll, listTruncated, plural, toSentence } from '../../text/grammar.ts';
+import { formatInstanceNames } from '../../text/instance-names.ts';
+import { formatRunAction } from '../cards/values.ts';
+
+type NotificationOfKind<K extends WatchNotification['kind']> = Extract<WatchNotification, { readonly kind: K }>;
+
+/** `rows` are the incident's problems. */
+export function formatAlertResolved(
+  { remaining, accepted }: NotificationOfKind<'over'>,
+  rows: readonly ProblemRow[] = [],
+): string {
+  const rest = remaining.length === 0 ? null : formatRemaining(remaining);
+  if (accepted.length > 0)
+    return joinSentences(
+      `The alert has ended without a repair, because an operator accepted ${listTruncated(accepted)}.`,
+      rest,
+    );
+  const ended = rows.filter(({ end, title }) => end?.reason !== 'eased' && !remaining.includes(title));
+  if (rest === null)
+    return joinSentences('The cluster is healthy again, as two probes have confirmed.', formatRepair(rows));
+  return joinSentences('The outage is over.', formatRepair(ended), rest);
+}
+
+const MAX_REMAINING = 3;
+
+export function formatRemaining(titles: readonly string[]): string {
+  const more = titles.length - MAX_REMAINING;
+  return joinSentences(
+    'Still open:',
+    ...titles.slice(0, MAX_REMAINING).map(toSentence),
+    more > 0 ? `${plural(more, 'more problem')}.` : null,
+  );
+}
+
+const MAX_REPAIRS = 3;
+
+/** Says what has ended these problems. */
+function formatRepair(rows: readonly ProblemRow[]): string | null {
+  const runs = [...new Set(rows.flatMap(({ run }) => run ?? []))].toSorted((a, b) => a.createdAt - b.createdAt);
+  const actions = groupBy(runs, (run) => formatRunAction(run, 'past')).flatMap(([run, ...repeats]) => {
+    if (run === undefined) return [];
+    const times = ['', ' twice'][repeats.length] ?? ` ${repeats.length + 1} times`;
+    const isFinished = [run, ...repeats].some(({ state }) => state === 'succeeded' || state === 'accepted');
+    return isFinished ? `${formatRunAction(run, 'past')}${times}` : `began to ${formatRunAction(run, 'base')}`;
+  });
+  const others = rows.filter(({ run }) => run === null);
+  const removed = [...new Set(others.flatMap(({ end, members }) => (end?.reason === 'member-removed' ? members : [])))];
+  const hasRest = others.some(({ end }) => end?.reason !== 'member-removed');
+  const sentences = joinSentences(
+    actions.length === 0 ? null : `Lockstep ${listAll(actions.slice(-MAX_REPAIRS))}.`,
+    removed.length === 0
+      ? null
+      : `${listTruncated(removed)} ${inflect(removed.length, 'is', 'are')} no longer checked, after a removal from the cluster or from clusters.yaml.`,
+    hasRest
+      ? `${runs.length + removed.length === 0 ? 'The cause' : 'The rest'} went away by itself or was fixed outside Lockstep.`
+      : null,
+  );
+  return sentences === '' ? null : sentences;
+}
+
+export function formatAlertMitigated({ down, unknown }: InstanceImpact): string {
+  const still =
+    down.count > 0
+      ? `${formatInstanceNames(down)} ${inflect(down.count, 'is', 'are')} still down`
+      : `${formatInstanceNames(unknown)} may still be down`;
+  return `The alert has ended, but ${still}, so the incident is not resolved yet.`;
+}
+
+export function formatPartialRecovery(
+  members: readonly string[],
+  { titles, remaining }: Pick<NotificationOfKind<'back'>, 'titles' | 'remaining'>,
+): string {
+  return joinSentences(
+    members.length === 0 ? null : `${listAll(members)} ${inflect(members.length, 'is', 'are')} online again.`,
+    ...titles.map((title) => `This alert has ended: ${title}.`),
+    remaining.length === 0 ? 'The incident stays open until the cluster is stable.' : formatRemaining(remaining),
+  );
+}

@@ -1,0 +1,111 @@
+/** What a team reads during outages with several facts: one headline, one title, and one reply for each probe. */
+import { expect, test } from 'vitest';
+import { injectFault, repairHost } from '../../tools/explorer/hosts.ts';
+import { listCalls, listTopLevel, startTeam } from './team.ts';
+
+async function startOutage(...faults: readonly (readonly [string, string])[]) {
+  const team = await startTeam('prod');
+  const site = team.sites.prod;
+  const harm = (member, fault) => injectFault(site, site.member(member), fault);
+  const repair = (...names) => names.forEach((name) => repairHost(site, site.member(name)));
+  for (const [member, fault] of faults) harm(member, fault);
+  const posted = await team.watch(3);
+  const [card] = listTopLevel(posted);
+  const readStatus = async () => listTopLevel(await team.type('Ada', 'status prod')).at(-1);
+  return { team, harm, repair, posted, card, readStatus };
+}
+
+const listReplies = (messages) => messages.filter(({ thread }) => thread !== null);
+
+test.each([
+  ['prod: the API is down', ['m2', 'crash'], ['m3', 'crash']],
+  ['prod: the API is down', ['m1', 'firewall'], ['m2', 'firewall'], ['m3', 'firewall']],
+  ['prod: LXD is down on all 3 members', ['m1', 'crash'], ['m2', 'crash'], ['m3', 'crash']],
+  ['prod: m3 is cut off from m1 and m2', ['m3', 'firewall']],
+  ['prod: m2 and m3 are not responding, and m1 has no quorum', ['m2', 'power loss'], ['m3', 'power loss']],
+])('the alert and status share the headline "%s"', async (headline, ...faults) => {
+  const { card, readStatus, posted } = await startOutage(...faults);
+
+  expect(card.summary).toBe(headline);
+  expect((await readStatus()).summary).toBe(headline);
+  expect(card.text.match(/Now:/g)).toHaveLength(1);
+  expect(listReplies(posted)).toHaveLength(1);
+});
+
+test('the webhook says that the API is down, and why', async () => {
+  const { team } = await startOutage(['m2', 'crash'], ['m3', 'crash']);
+
+  expect(team.events).toMatchObject([
+    { event: 'incident.opened', text: expect.stringMatching(/the API is down\. Cause: .* on m2 and m3/) },
+  ]);
+});
+
+test('a lost quorum that stopped daemons explain is in the JSON and in explain, and has no line on a card', async () => {
+  const { team, card, readStatus, repair } = await startOutage(['m2', 'crash'], ['m3', 'crash']);
+
+  expect(card.text).toContain('Only 1 of 3 database voters is running.');
+  for (const { text } of [card, await readStatus()]) expect(text).not.toContain('The database has no quorum');
+  expect((await team.type('Ada', 'explain prod')).map(({ text }) => text).join()).toContain(
+    'The database has no quorum',
+  );
+  repair('m2', 'm3');
+  await team.watch(4);
+  const [incident] = await team.listIncidents();
+  const [summary] = (await team.readReport(incident)).split('<details>');
+  expect(summary).not.toContain('The database has no quorum');
+});
+
+test('a second fault is one reply in the thread, which calls people and names the instances', async () => {
+  const { team, harm } = await startOutage(['m2', 'power loss']);
+  await team.type('Ada', 'incident ack prod');
+
+  harm('m3', 'crash');
+  const posted = await team.watch(3);
+
+  expect(listReplies(posted)).toEqual(listCalls(posted));
+  expect(listCalls(posted).map(({ text }) => text)).toEqual([
+    expect.stringMatching(
+      /Now critical: the API is down\.[^]*on m3[^]*cannot be managed[^]*Now: Start LXD on m3[^]*Then check/,
+    ),
+  ]);
+});
+
+test('the list, the card, the webhook and the report give an incident one title', async () => {
+  const { team, harm, repair, card } = await startOutage(['m3', 'firewall']);
+  harm('m2', 'power loss');
+  repair('m3');
+  await team.watch(40);
+  repair('m2');
+  await team.watch(5);
+
+  const [incident] = await team.listIncidents();
+  expect(incident).toMatchObject({ state: 'resolved', title: 'm2 is down' });
+  expect(card.text).toContain('Problem: m2 is down');
+  expect(team.events.at(-1).text).toContain('m2 is down');
+  expect(await team.readReport(incident)).toMatch(/^# prod: m2 is down/);
+});
+
+test('a title that a user has given stays', async () => {
+  const { team, harm } = await startOutage(['m3', 'firewall']);
+  await team.type('Ada', 'incident title prod "Switch failure in rack 2"');
+
+  harm('m2', 'power loss');
+  await team.watch(10);
+
+  expect(await team.listIncidents()).toMatchObject([{ title: 'Switch failure in rack 2' }]);
+});
+
+test('the card of a flapping link says that it is gone for now, and what to do', async () => {
+  const { team, harm, repair, card } = await startOutage(['m2', 'firewall']);
+  for (let returns = 0; returns < 3; returns += 1) {
+    repair('m2');
+    await team.watch(3);
+    harm('m2', 'firewall');
+    await team.watch(2);
+  }
+  repair('m2');
+  await team.watch(3);
+
+  expect(card.summary).toBe('prod: the problem is gone for now');
+  expect(card.text).toContain('Now: Find out why it keeps coming back.');
+});

@@ -1,0 +1,70 @@
+import { expect, test } from 'vitest';
+import { EMPTY_INCIDENT_RECORD } from '../../../src/domain/incident/incident-record.ts';
+import { listProblemRows } from '../../../src/domain/incident/problem-rows.ts';
+import { explains } from '../../../src/domain/problems/symptoms.ts';
+import { MINUTE_MS } from '../../../src/domain/time/units.ts';
+
+function parse(key: string, isAlert = true) {
+  const [kind, member = null] = key.split('@');
+  return { kind, member, isAlert };
+}
+
+test.each([
+  ['daemon-down@m2', 'quorum-lost', true],
+  ['stale-counter@m1', 'quorum-lost', true],
+  ['peer-unreachable@m3', 'database-silent@m3', true],
+  ['quorum-lost', 'heartbeat-stale@m1', true],
+  ['daemon-down@m2', 'probe-incomplete@m2', true],
+  ['daemon-down@m2', 'database-silent@m3', false],
+  ['pool-unavailable@m2', 'quorum-lost', false],
+  ['certificate-expired', 'quorum-lost', false],
+  ['quorum-lost', 'probe-incomplete@m2', false],
+  ['quorum-lost', 'daemon-down@m2', false],
+  ['database-silent@m1', 'quorum-lost', false],
+])('whether %s explains %s: %s', (cause, symptom, expected) => {
+  expect(explains(parse(cause), parse(symptom))).toBe(expected);
+});
+
+test('a warning explains nothing', () => {
+  expect(explains(parse('disk-low@m2', false), parse('quorum-lost'))).toBe(false);
+});
+
+function aProblem(key: string, fromMin: number, toMin: number) {
+  const [from, at] = [fromMin * MINUTE_MS, toMin * MINUTE_MS];
+  const end = { at, lastSeenAt: at, reason: 'cleared' };
+  return { ...parse(key), subject: null, wasAlert: true, from, end, title: key, titledAt: from };
+}
+
+test.each([
+  ['within its cause', [[0, 10]], [1, 10], false],
+  ['shortly before and after it', [[1, 9]], [0, 10], false],
+  [
+    'through two causes in a row',
+    [
+      [0, 5],
+      [6, 10],
+    ],
+    [0, 10],
+    false,
+  ],
+  ['long before its cause', [[5, 10]], [0, 10], true],
+  ['long after its cause', [[0, 5]], [0, 10], true],
+  [
+    'long between two causes',
+    [
+      [0, 2],
+      [8, 10],
+    ],
+    [0, 10],
+    true,
+  ],
+])('whether a symptom %s has a row', (_, causes, [from, to], hasRow) => {
+  const problems = [
+    ...causes.map(([start, end]) => aProblem('peer-unreachable@m3', start, end)),
+    aProblem('quorum-lost', from, to),
+  ];
+
+  const rows = listProblemRows({ ...EMPTY_INCIDENT_RECORD, problems }, [], 20 * MINUTE_MS);
+
+  expect(rows.some(({ kind }) => kind === 'quorum-lost')).toBe(hasRow);
+});
