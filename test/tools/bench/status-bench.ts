@@ -79,8 +79,8 @@ function createStatus(labConfigPath: string, client: SshClient): Contestant & { 
   return { directory, name: `lockstep status with ${client}`, run: () => runProcess('env', args, directory) };
 }
 
-async function startService(directory: string): Promise<ChildProcess> {
-  const service = spawn(process.execPath, [CLI, 'start', '--config', 'clusters.yaml', '--data', 'data'], {
+export async function startService(directory: string, cli: string = CLI): Promise<ChildProcess> {
+  const service = spawn(process.execPath, [cli, 'start', '--config', 'clusters.yaml', '--data', 'data'], {
     cwd: directory,
     stdio: 'ignore',
   });
