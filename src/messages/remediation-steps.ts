@@ -227,9 +227,12 @@ export function withLockstepCommand(text: string, { lockstep }: Advice, render: 
   return richText`${lead}Only if ${listTruncated(members)} ${inflect(members.length, 'is', 'are')} gone for good: ${command}`;
 }
 
-/** Lists the titles of the required steps after the first. */
+/** Lists the titles of the required steps after the first. Each step ends with another check, so waiting is left out. */
 export function listLaterStepTitles(steps: readonly RemediationStep[], pkg: Packaging): readonly string[] {
-  const titles = steps.filter(({ isOptional }) => !isOptional).map((step) => formatStepTitle(step, pkg));
+  const titles = steps
+    .filter(({ isOptional }) => !isOptional)
+    .filter(({ action }, index) => index === 0 || action !== 'wait')
+    .map((step) => formatStepTitle(step, pkg));
   return [...new Set(titles)].slice(1);
 }
 

@@ -55,7 +55,8 @@ export async function postIncidentLog(
   if (evidence === '' || (await hasLogEntry(deps, incident.id))) return;
   const now = deps.clock.nowMs();
   const note = buildOwnEntry(cluster.name, 'note', now, LOG_CARD.excerpt(member.name));
-  await store.appendTimeline([{ ...note, incident: incident.id, member: member.name, evidence }], now);
+  const unposted = incident.origin === 'watch' && ({ says: [{ code: 'log-excerpt', isImplied: true }] } as const);
+  await store.appendTimeline([{ ...note, ...unposted, incident: incident.id, member: member.name, evidence }], now);
   deps.outbox.kick();
 }
 

@@ -37,7 +37,7 @@ import {
   type MemberStateSnapshot,
 } from './member-states.ts';
 import { toProbeSample } from './metric-samples.ts';
-import { formatStepTitle, listLaterStepTitles } from '../../messages/remediation-steps.ts';
+import { formatBriefStep, listLaterStepTitles } from '../../messages/remediation-steps.ts';
 import { findHeadline } from '../../messages/cards/headline.ts';
 import { chooseIncidentTitle } from '../../domain/incident/problem-rows.ts';
 import { buildReportedTriage } from '../../advice/adapt-advice.ts';
@@ -164,7 +164,7 @@ function findNextAction({ name }: ClusterConfig, triage: Triage): StoredRecord['
   if (step === undefined || step.isOptional || command === undefined) return undefined;
   const pkg = getPackaging(triage);
   // The title of a recovery would only repeat the label of its button.
-  const title = step.action === 'recover' && step.text !== '' ? step.text : formatStepTitle(step, pkg);
+  const title = step.action === 'recover' && step.text !== '' ? step.text : formatBriefStep(step, pkg);
   return { title, command, later: listLaterStepTitles(triage.remediation, pkg) };
 }
 

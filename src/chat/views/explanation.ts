@@ -6,7 +6,7 @@
 import { findNextStep, type RemediationStep } from '../../domain/remediation/remediation-step.ts';
 import type { ExplanationData } from '../../json/data.ts';
 import { type Evidence, type Finding, isHealthyKind } from '../../domain/finding/finding.ts';
-import { formatFindingCause, formatFindingTitle } from '../../advice/finding-advice.ts';
+import { formatFindingCause, formatFindingName, formatFindingTitle } from '../../advice/finding-advice.ts';
 import { formatMissingMembersYaml } from '../../advice/shared/inventory-mismatches.ts';
 import { formatEvidence, formatEvidenceSource } from '../../messages/evidence.ts';
 import { splitSentences, listAll } from '../../text/grammar.ts';
@@ -22,6 +22,7 @@ import type { ActiveRun } from '../../domain/plan/actions.ts';
 import { formatActiveRun } from '../../messages/actions.ts';
 import { EXPLANATION_CARD, STATUS_CARD } from '../../messages/cards/status.ts';
 import { listCauseFindings } from '../../domain/problems/symptoms.ts';
+import { findHeadline } from '../../messages/cards/headline.ts';
 import { formatStepTitle, REMEDIATION_CARD } from '../../messages/remediation-steps.ts';
 import { getUrgency } from '../../domain/finding/checks.ts';
 import type { Triage } from '../../domain/remediation/triage.ts';
@@ -101,7 +102,7 @@ export function explanationMessage(
     ? [heading(title), text(...richTextParts(formatActiveRun(run)))]
     : worst === undefined || leadsItself
       ? []
-      : [findingHeading(worst, pkg, `${cluster}: `), ...order];
+      : [heading(`${cluster}: ${findHeadline(diagnosis)?.text ?? formatFindingName(worst, pkg)}`), ...order];
   // A platform cuts a long message off at the end, so the checks precede the findings without a step.
   const sections = [
     ...(opening.length === 0 ? [] : [opening]),

@@ -195,9 +195,9 @@ function footerNote(run: Run): Block {
   const request = RUN_CARD.footnote(run.id, run.plan, run.requesterDescribedAs);
   // A paused run needs the room for its cause.
   if (run.incident === null || run.state === 'paused') return note(request);
-  // An incident's thread has no lines for the request and the approval. An ended run's outcome names the approvers.
+  // An incident's thread has no lines for the request and the approval. Once a run has started, its card names the approvers above.
   const reason = run.reason === null ? '' : `: ${quoteOutput(toSingleLine(run.reason))}`;
-  return note(request + reason + (isEnded(run.state) ? '' : formatRunDecision(run, ' · ')));
+  return note(request + reason + (isEnded(run.state) || run.state === 'running' ? '' : formatRunDecision(run, ' · ')));
 }
 
 /** Builds a short reply with the state of a run. The run card has the rest. */

@@ -24,7 +24,7 @@ export function findUnreportedImpact(entries: readonly TimelineEntry[], entry: T
   const unposted = entries.findLast((one) => findImpact(one)?.isImplied === true && one.incident === entry.incident);
   const last = entries.findLast((one) => findImpact(one) !== undefined);
   // The card that monitoring opens an incident with names the instances itself.
-  const start = isOpenedByUser(entry) ? last : unposted;
+  const start = isOpenedByUser(entry) || changesIncident(entry) ? last : unposted;
   if (start === undefined || last === undefined) return null;
   const first = entries.find((one) => one.sequence > start.sequence && (isOpenedByUser(one) || isPostedAlert(one)));
   const isPosted = last.incident === entry.incident && findImpact(last)?.isWorse === true && last !== unposted;
@@ -33,6 +33,10 @@ export function findUnreportedImpact(entries: readonly TimelineEntry[], entry: T
 
 function isOpenedByUser(entry: TimelineEntry): boolean {
   return entry.kind === 'incident-opened' && !isByLockstep(entry);
+}
+
+function changesIncident({ says = [] }: TimelineEntry): boolean {
+  return says.some((payload) => payload.code === 'trouble' && payload.change !== undefined);
 }
 
 function isPostedAlert({ says = [] }: TimelineEntry): boolean {

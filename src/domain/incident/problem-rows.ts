@@ -93,7 +93,7 @@ function isExplained(symptom: OwnedProblem, problems: readonly OwnedProblem[]): 
   let explainedUntil = symptom.from;
   for (const { from, end } of causes) {
     if (from > explainedUntil + SYMPTOM_MARGIN_MS) return false;
-    explainedUntil = Math.max(explainedUntil, end?.at ?? Infinity);
+    explainedUntil = Math.max(explainedUntil, end?.lastSeenAt ?? Infinity);
     if (explainedUntil + SYMPTOM_MARGIN_MS >= (symptom.end?.lastSeenAt ?? explainedUntil)) return true;
   }
   return false;

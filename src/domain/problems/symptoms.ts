@@ -14,6 +14,8 @@ export interface Candidate {
   /** Null for a problem of the whole cluster. */
   readonly member: string | null;
   readonly isAlert: boolean;
+  /** Set if the last probe could not see the problem. */
+  readonly lastSeenAt?: number | null;
 }
 
 /** A member that fails one of these checks can lose the database. Its pools and networks have no such effect. */
@@ -47,7 +49,11 @@ export function withoutSymptoms<Problem extends Candidate>(
   all: readonly Candidate[] = problems,
 ): readonly Problem[] {
   const alerts = all.filter(({ isAlert }) => isAlert);
-  return problems.filter((problem) => !alerts.some((cause) => explains(cause, problem)));
+  const seen = alerts.filter(({ lastSeenAt }) => lastSeenAt == null);
+  // What is out of sight may be over, so it explains nothing that the last probe has shown.
+  return problems.filter(
+    (problem) => !(problem.lastSeenAt == null ? seen : alerts).some((cause) => explains(cause, problem)),
+  );
 }
 
 /** Whether the open problems explain all that an alert or a warning is about. */

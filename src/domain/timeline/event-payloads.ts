@@ -427,6 +427,12 @@ export interface ImpactEvent extends InstanceImpact {
   readonly isImplied?: true;
 }
 
+/** A member's last log lines, for the report. The alert that they arrive with has the error that matters. */
+interface LogExcerptEvent {
+  readonly code: 'log-excerpt';
+  readonly isImplied: true;
+}
+
 /** A problem has ended without being repaired. */
 interface ProblemClosedEvent {
   readonly code: 'problem-closed';
@@ -438,7 +444,14 @@ interface WatchChangedEvent {
   readonly code: 'watch-changed';
 }
 
-export type EntryPayload = RunEvent | IncidentEvent | WatchEvent | WatchChangedEvent | ImpactEvent | ProblemClosedEvent;
+export type EntryPayload =
+  | RunEvent
+  | IncidentEvent
+  | WatchEvent
+  | WatchChangedEvent
+  | ImpactEvent
+  | ProblemClosedEvent
+  | LogExcerptEvent;
 
 /** A copy of `IncidentSeverity`, which avoids an import cycle. */
 type IncidentEventSeverity = 'critical' | 'major' | 'minor';

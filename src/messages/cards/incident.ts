@@ -27,7 +27,7 @@ export const INCIDENT_CARD = {
   awaitConfirmation: ({ isFlapping }: { readonly isFlapping: boolean }) =>
     isFlapping
       ? `Find out why it keeps coming back. The incident stays open until it has been gone for ${formatDuration(FLAPPING_HOLD_MS)}.`
-      : 'Nothing to do. Lockstep resolves the incident when another probe confirms this.',
+      : 'Press Resolve, or wait for monitoring to confirm the recovery, if it is on.',
   resolveYourself: () => 'Press Resolve when this is over. Lockstep does not resolve this incident itself.',
   checkStatus: () => 'Press Status to check the cluster.',
   resolution: (summary: string) => `Resolution: ${summary}`,

@@ -152,6 +152,7 @@ const NON_RUN_CODES: Readonly<Record<Exclude<EntryPayload, RunEvent>['code'], tr
   'incident-summary': true,
   'incident-worsened': true,
   'incident-deescalated': true,
+  'log-excerpt': true,
   trouble: true,
   warning: true,
   offer: true,

@@ -13,7 +13,11 @@ import type { Packaging } from '../../domain/observation/packaging.ts';
 
 export function formatUnaffectedInstances({ baseline, starts }: Plan, pkg: Packaging): string {
   const affected = baseline.instances.filter(({ member }) => baseline.targets.some((one) => one.member === member));
-  const running = `${affected.flatMap(({ pids }) => pids).length} running, not affected.`;
+  const where =
+    affected.length === baseline.instances.length || affected.length === 0
+      ? ''
+      : ` on ${listTruncated(affected.map(({ member }) => member))}`;
+  const running = `${affected.flatMap(({ pids }) => pids).length} running${where}, not affected.`;
   if (starts === null) return `${running} ${pkg.product} may auto-start others.`;
   const names = starts.flatMap(({ instances }) => instances);
   const count = starts.reduce((sum, { more }) => sum + more, names.length);

@@ -43,12 +43,13 @@ test('without its upgrade, the reboot is canceled at once, and calls nobody', as
   expect(prod.member('m2').boots).toBe(boots);
 });
 
-test('a pair that cannot start is one call, and offers no plan that would be refused', async () => {
+test('a pair that cannot start is one forecast and one call, and offers no plan that would be refused', async () => {
   const { team, prod } = await scheduleBoth();
   prod.cutPower(['m3']);
   await team.watch();
   expect(listCalls(await team.watch(12))).toMatchObject([
-    saying(/upgrade was canceled/, { mentions: [ON_CALL, 'slack:U1'] }),
+    saying(/will not start/, { mentions: ['slack:U1'] }),
+    saying(/plan to upgrade .* was canceled/, { mentions: [ON_CALL, 'slack:U1'] }),
   ]);
   expect(team.messages.flatMap(({ actions }) => actions.map(({ label }) => label))).not.toContain('Plan again');
 });
@@ -77,5 +78,5 @@ test('a cluster of 50 members is healthy, and its two faults are told apart', as
   big.cutPower(['m17']);
   injectFault(big, big.member('m42'), 'crash');
   await team.watch(2);
-  expect((await team.type('Dan', 'status'))[0].text).toMatch(/m17 is down; LXD is down on m42/);
+  expect((await team.type('Dan', 'status'))[0].text).toMatch(/m17 is down, and LXD is down on m42/);
 });

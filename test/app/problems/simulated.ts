@@ -123,7 +123,7 @@ export const FAULTS = {
     start: ({ services }) => (services.isCephSilent = true),
     end: ({ services }) => (services.isCephSilent = false),
   },
-  'one OVN server is killed': ovnServers(['m3'], 'killed', /lost 1 of 3/),
+  'one OVN server is killed': ovnServers(['m3'], 'killed', /1 of 3 servers is lost, on m3/),
   'two OVN servers are killed': ovnServers(['m2', 'm3'], 'killed', /OVN.*no quorum/),
   'all OVN servers are stopped': ovnServers(['m1', 'm2', 'm3'], 'stopped', /No server of OVN/),
   "Lockstep's link is cut": {

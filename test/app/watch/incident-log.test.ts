@@ -37,8 +37,7 @@ test('the log is read once when the incident opens, and again when it reopens', 
     { incident: incident?.id, member: 'm2', evidence: expect.stringContaining('version is behind') },
     { incident: incident?.id, member: 'm3' },
   ]);
-  for (const { sequence } of notes) {
-    const cards = await world.store.listCards({ kind: 'timeline-entry', sequence });
-    expect(cards).toMatchObject([{ parent: expect.any(String) }]);
-  }
+  // The alert is the one reply in the thread.
+  for (const { sequence } of notes)
+    expect(await world.store.listCards({ kind: 'timeline-entry', sequence })).toEqual([]);
 });

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { EMPTY_INCIDENT_RECORD } from '../../../src/domain/incident/incident-record.ts';
 import { listProblemRows } from '../../../src/domain/incident/problem-rows.ts';
-import { explains } from '../../../src/domain/problems/symptoms.ts';
+import { explains, withoutSymptoms } from '../../../src/domain/problems/symptoms.ts';
 import { MINUTE_MS } from '../../../src/domain/time/units.ts';
 
 function parse(key: string, isAlert = true) {
@@ -27,6 +27,12 @@ test.each([
 
 test('a warning explains nothing', () => {
   expect(explains(parse('disk-low@m2', false), parse('quorum-lost'))).toBe(false);
+});
+
+test('a problem that is out of sight explains only a symptom that is out of sight too', () => {
+  const cut = { ...parse('peer-unreachable@m2'), lastSeenAt: 1 };
+  expect(withoutSymptoms([cut, { ...parse('quorum-lost'), lastSeenAt: null }])).toHaveLength(2);
+  expect(withoutSymptoms([cut, { ...parse('quorum-lost'), lastSeenAt: 1 }])).toEqual([cut]);
 });
 
 function aProblem(key: string, fromMin: number, toMin: number) {

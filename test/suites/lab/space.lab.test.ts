@@ -76,7 +76,7 @@ describe.each(['snap', 'incus'] as const)('%s', (packaging) => {
     await lab.waitUntil('the pool is full', async () => (await listFindings())[0]?.severity === 'critical');
     await lab.waitUntil('an incident is open', async () => (await listIncidents()).length > 0);
     expect(await listIncidents()).toMatchObject([
-      { severity: 'major', title: expect.stringMatching(/small is full on m2.*tenant/) },
+      { severity: 'major', title: expect.stringMatching(/small is full on m2/) },
     ]);
 
     await lab.must('m2', `rm ${SOURCE}/filler`);
