@@ -227,6 +227,17 @@ export function withLockstepCommand(text: string, { lockstep }: Advice, render: 
   return richText`${lead}Only if ${listTruncated(members)} ${inflect(members.length, 'is', 'are')} gone for good: ${command}`;
 }
 
+export interface StepButton {
+  readonly label: string;
+  /** The button only shows the step's shell commands. */
+  readonly showsCommands: boolean;
+}
+
+/** Names the button that goes with a step, as in `Start LXD on m3 (press Plan recovery)`. */
+export function formatStepWithButton(title: string, button: StepButton | undefined): string {
+  return button === undefined ? title : `${title} (press ${button.label}${button.showsCommands ? ' to see how' : ''})`;
+}
+
 /** Lists the titles of the required steps after the first. Each step ends with another check, so waiting is left out. */
 export function listLaterStepTitles(steps: readonly RemediationStep[], pkg: Packaging): readonly string[] {
   const titles = steps
@@ -290,7 +301,6 @@ export function formatUnmetNeeds(needs: readonly NeedResult[], pkg: Packaging): 
 export const REMEDIATION_CARD = {
   now: () => 'Now: ',
   later: () => 'Then: ',
-  order: () => 'Do this in order:',
   optional: () => 'Optional: ',
   moreSteps: (count: number) => `${plural(count, 'more step')} not shown. The list moves up as steps are done.`,
   seeExplain: () => 'The explain command lists the shell commands',

@@ -148,7 +148,8 @@ export function capitalize(text: string): string {
 }
 
 /** Any other first word may be the name of a member or an instance, which keeps its case. */
-const COMMON_FIRST_WORD = /^(?:a|about|all|an|at|both|each|every|it|its|no|none|one|only|the|their|there|they|this)\s/;
+const COMMON_FIRST_WORD =
+  /^(?:a|about|all|an|at|both|cause|change|check|connections|do|each|every|it|its|members|no|none|one|only|revision|schema|since|the|their|there|they|this|unknown)\s/;
 
 /** Makes a sentence of a clause or a title. */
 export function toSentence(text: string): string {

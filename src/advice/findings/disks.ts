@@ -159,7 +159,7 @@ function draftSpaceRepair(finding: Subject<'space-low'>, context: PlannerContext
       'lvm',
     );
   if (says.thin !== undefined) return draftThinExtension(finding, says.thin);
-  const text = `Delete snapshots, images or data that you no longer need on ${names}, or enlarge ${pools}`;
+  const text = `Delete snapshots, images or data that you no longer need on ${names}, or enlarge storage pool ${pools}`;
   const quota =
     says.dataset === undefined
       ? ''

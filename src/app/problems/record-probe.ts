@@ -5,7 +5,7 @@ import type { Triage } from '../../domain/remediation/triage.ts';
 import { STEP_TYPES } from '../../lxd/steps.ts';
 import { formatFindingText } from '../../advice/finding-advice.ts';
 import { listStateObservations, type StateObservation } from '../../domain/run/state-observation.ts';
-import { loadRecord, saveRecord, withRecordLock, type StoredRecord } from './stored-record.ts';
+import { loadRecord, saveRecord, withRecordLock } from './stored-record.ts';
 import { getDiagnosisContext } from '../../domain/diagnosis/diagnosis-context.ts';
 import { formatProbeGap } from '../../messages/probe-changes.ts';
 import { buildImpactEntries, buildEndedEntries, buildAppearedEntry, buildLapsedEntries } from './record-entries.ts';
@@ -37,11 +37,10 @@ import {
   type MemberStateSnapshot,
 } from './member-states.ts';
 import { toProbeSample } from './metric-samples.ts';
-import { formatBriefStep, listLaterStepTitles } from '../../messages/remediation-steps.ts';
 import { findHeadline } from '../../messages/cards/headline.ts';
 import { chooseIncidentTitle } from '../../domain/incident/problem-rows.ts';
 import { buildReportedTriage } from '../../advice/adapt-advice.ts';
-import { commandsAfterStatus } from '../../chat/views/next-commands.ts';
+import { findNextAction } from './next-action.ts';
 
 type RecordingDeps = Pick<AppDeps, 'store' | 'clock' | 'releases' | 'metrics'> & Partial<Pick<AppDeps, 'outbox'>>;
 
@@ -116,8 +115,15 @@ async function recordChanges(
     ...buildImpactEntries(interval, before, record),
   ];
   const reported = buildReportedTriage({ cluster, observation, diagnosis, releases: deps.releases }, null);
-  const tracked = open && (await trackIncident(store, open, reported, { before, record, ended, observation }));
-  const stored = { record, members: states, headline: findHeadline(reported), next: findNextAction(cluster, reported) };
+  const run = await store.findActiveRun(cluster.name);
+  const announced = listAnnounced(reported, record, getRunScope(run === null ? [] : [run]));
+  const tracked = open && (await trackIncident(store, open, { before, record, ended, observation, announced }));
+  const stored = {
+    record,
+    members: states,
+    headline: findHeadline(reported),
+    next: findNextAction(cluster.name, reported, run),
+  };
   const { hasChanged } = await saveRecord(deps, cluster.name, stored, entries, tracked?.writes);
   const incident = tracked && (await updateTitle(deps, tracked.incident, names.length));
   if (hasChanged) {
@@ -144,28 +150,15 @@ async function updateTitle(
 async function trackIncident(
   store: Store,
   incident: Incident,
-  reported: Triage,
-  probe: Omit<IncidentProbe, 'announced'>,
+  probe: IncidentProbe,
 ): Promise<{ readonly incident: TrackedIncident; readonly writes: readonly MetaEntry[] }> {
   const before = await findIncidentRecord(store, incident);
-  const run = await store.findActiveRun(incident.cluster);
-  const announced = listAnnounced(reported, probe.record, getRunScope(run === null ? [] : [run]));
   const owned =
     before === undefined
       ? await startIncidentRecord(store, incident, probe.record)
-      : advanceIncidentRecord(before, { ...probe, announced });
+      : advanceIncidentRecord(before, probe);
   const hasChanged = JSON.stringify(owned) !== JSON.stringify(before);
   return { incident: { ...incident, owned }, writes: hasChanged ? [toMetaEntry(incident, owned)] : [] };
-}
-
-function findNextAction({ name }: ClusterConfig, triage: Triage): StoredRecord['next'] {
-  const [step] = triage.remediation;
-  const [command] = commandsAfterStatus(name, triage);
-  if (step === undefined || step.isOptional || command === undefined) return undefined;
-  const pkg = getPackaging(triage);
-  // The title of a recovery would only repeat the label of its button.
-  const title = step.action === 'recover' && step.text !== '' ? step.text : formatBriefStep(step, pkg);
-  return { title, command, later: listLaterStepTitles(triage.remediation, pkg) };
 }
 
 /** Refreshes the cards of the open incident, which show the state of the cluster. */

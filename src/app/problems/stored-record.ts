@@ -25,9 +25,15 @@ export interface StoredRecord {
   /** What `status` would have said first at the last probe. Absent if there was no problem. */
   readonly headline?: Headline | undefined;
   /** The first required step at the last probe, the command that `status` offers for it, and the later steps. */
-  readonly next?:
-    | { readonly title: string; readonly command: string; readonly later?: readonly string[] | undefined }
-    | undefined;
+  readonly next?: NextAction | undefined;
+}
+
+interface NextAction {
+  readonly title: string;
+  readonly command: string;
+  readonly later?: readonly string[] | undefined;
+  /** Whether `explain` has shell commands for the step. */
+  readonly hasCommands?: boolean | undefined;
 }
 
 /** Maximum time for which the time of the last probe is kept only in memory. */
@@ -182,5 +188,12 @@ const STORED = z.object({
       covers: z.array(z.string()).optional(),
     })
     .optional(),
-  next: z.object({ title: z.string(), command: z.string(), later: z.array(z.string()).optional() }).optional(),
+  next: z
+    .object({
+      title: z.string(),
+      command: z.string(),
+      later: z.array(z.string()).optional(),
+      hasCommands: z.boolean().optional(),
+    })
+    .optional(),
 });

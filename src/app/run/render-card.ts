@@ -18,6 +18,7 @@ import { requiresBreakGlass } from '../../domain/plan/plan.ts';
 import { findClosedWindow, getApprovalTerms, listRemainingApprovers } from '../../domain/policy/policy.ts';
 import { findApprovalRequest } from '../../domain/run/admission.ts';
 import { isEnded, isPending, type Run } from '../../domain/run/run.ts';
+import type { StepButton } from '../../messages/remediation-steps.ts';
 import type { CardPresenter } from '../../ports/card-presenter.ts';
 import type { RenderedMessage } from '../../ports/chat.ts';
 import { buildCommandActions, getCommandLabel, type CommandButton } from '../button-tokens/command-button.ts';
@@ -34,7 +35,7 @@ import { findDaemonBackTime } from '../../domain/run/steps.ts';
 import { listProblems } from '../../domain/problems/record.ts';
 import { isOnlyLossOfSight } from '../../domain/problems/sightings.ts';
 import { summarizeImpact } from '../../domain/problems/instances.ts';
-import { loadRecord } from '../problems/stored-record.ts';
+import { loadRecord, type StoredRecord } from '../problems/stored-record.ts';
 import { findOngoingOutage } from '../problems/stored-outages.ts';
 import { loadIncidentRecord } from '../problems/stored-incident-record.ts';
 
@@ -134,9 +135,10 @@ async function loadRunCardActions(
 const READING_COMMANDS = /^(?:doctor|explain|logs|runs|status)\b/;
 
 /** A command that only checks again does not help with the step, so the card does not point to it. */
-function describeButton(command: string): { readonly label: string; readonly isRepair: boolean } | undefined {
-  const isRepair = !READING_COMMANDS.test(command);
-  return isRepair || command.startsWith('explain ') ? { label: getCommandLabel(command), isRepair } : undefined;
+function describeButton({ command, hasCommands }: NonNullable<StoredRecord['next']>): StepButton | undefined {
+  const label = getCommandLabel(command);
+  if (!READING_COMMANDS.test(command) || command.startsWith('runs ')) return { label, showsCommands: false };
+  return hasCommands === true && command.startsWith('explain ') ? { label, showsCommands: true } : undefined;
 }
 
 async function renderRun(deps: RenderDeps, run: Run, platform: Platform): Promise<RenderedMessage> {
@@ -188,7 +190,7 @@ async function loadIncidentView(deps: RenderDeps, incident: Incident, platform: 
     headline: probe === null ? undefined : stored.headline,
     problems: probe === null ? [] : selectProblems(owned, record),
     impact: probe === null ? null : summarizeImpact(record),
-    next: next && { ...next, button: describeButton(next.command) },
+    next: next && { ...next, button: describeButton(next) },
     latestNote: await findLatestNote(store, incident),
     precededBy: await findPrecedingRun(store, incident),
     shared: outage?.lead === incident.cluster && listOpenProblems(owned).every(isOnlyLossOfSight) ? outage : undefined,

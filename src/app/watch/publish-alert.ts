@@ -68,7 +68,7 @@ export async function publishAlert(deps: WatchDeps, cluster: ClusterConfig, noti
     deps,
     cluster,
     { code: 'relapse', since: badSince },
-    formatRelapse(incident, relapse, headline),
+    formatRelapse(incident, relapse, headline, stored.next?.title),
   );
 }
 

@@ -4,7 +4,7 @@
  */
 import { assertNever } from '../../domain/common/assert-never.ts';
 import { isNote } from '../../domain/finding/checks.ts';
-import { findLastCommand, findPerformingCommand } from '../../domain/remediation/remediation-step.ts';
+import { findLastCommand, findPerformingCommand, hasShellCommands } from '../../domain/remediation/remediation-step.ts';
 import { formatNextCommand } from '../../domain/remediation/next-command.ts';
 import { listProblemRows } from '../../domain/incident/problem-rows.ts';
 import type { WatchEvent } from '../../domain/timeline/event-payloads.ts';
@@ -19,7 +19,8 @@ import type { Alert } from '../../domain/watch/assessment.ts';
 import type { WatchNotification } from '../../domain/watch/notifications.ts';
 import { formatUnchecked } from '../../messages/cards/status.ts';
 import { formatFindingText } from '../../advice/finding-advice.ts';
-import { formatBriefStep } from '../../messages/remediation-steps.ts';
+import { getCommandLabel } from '../button-tokens/command-button.ts';
+import { formatBriefStep, formatStepWithButton } from '../../messages/remediation-steps.ts';
 import { formatAlertMitigated, formatAlertResolved, formatPartialRecovery } from '../../messages/incidents/endings.ts';
 import { formatEarlyWarning, formatUpdateOffer } from '../../messages/watch.ts';
 import { isExplainedAlert } from '../../domain/problems/symptoms.ts';
@@ -108,13 +109,16 @@ async function publishWarnings(
 function buildWarningCard({ name }: ClusterConfig, { finding, next }: Alert, pkg: Packaging): Pick<WatchEvent, 'card'> {
   if (next === null) return {};
   const command = findPerformingCommand(next);
+  const line = command === null ? `explain ${name}` : formatNextCommand(command);
+  const button = { label: getCommandLabel(line), showsCommands: command === null };
+  const hasCommands = hasShellCommands(next);
   const { name: title, details, cause } = formatFindingText(finding, pkg);
   return {
     card: {
       headline: `${name}: ${title}`,
       cause: joinSentences(details === undefined ? null : toSentence(details), splitSentences(cause)[0] ?? null),
-      step: formatBriefStep(next, pkg),
-      command: command === null ? `explain ${name}` : formatNextCommand(command),
+      step: formatStepWithButton(formatBriefStep(next, pkg), command === null && !hasCommands ? undefined : button),
+      command: line,
     },
   };
 }

@@ -23,7 +23,7 @@ import { formatActiveRun } from '../../messages/actions.ts';
 import { EXPLANATION_CARD, STATUS_CARD } from '../../messages/cards/status.ts';
 import { listCauseFindings } from '../../domain/problems/symptoms.ts';
 import { findHeadline } from '../../messages/cards/headline.ts';
-import { formatStepTitle, REMEDIATION_CARD } from '../../messages/remediation-steps.ts';
+import { REMEDIATION_CARD } from '../../messages/remediation-steps.ts';
 import { getUrgency } from '../../domain/finding/checks.ts';
 import type { Triage } from '../../domain/remediation/triage.ts';
 import { getPackaging, type Packaging } from '../../domain/observation/packaging.ts';
@@ -87,7 +87,7 @@ export function explanationMessage(
   const paused = isOnlyPaused ? STATUS_CARD.runPaused() : null;
   const title = `${cluster}: ${paused ?? (worst === undefined ? EXPLANATION_CARD.nothing() : formatFindingTitle(worst, pkg))}`;
   const leadsItself = !isOnlyPaused && leading[0] === worst;
-  const order = orderBlocks(diagnosis.remediation, pkg);
+  const omitted = omittedStepsBlocks(diagnosis.remediation);
   const buildSection = (finding: Finding): readonly Block[] => {
     const own = steps.flatMap((step, index) =>
       owners[index] === finding ? stepBlocks(step, { isFirst: index === 0, withAlternative: depth.isFull }, pkg) : [],
@@ -95,14 +95,14 @@ export function explanationMessage(
     const isLead = leadsItself && finding === worst;
     return [
       findingHeading(finding, pkg, isLead ? `${cluster}: ` : ''),
-      ...findingBlocks(cluster, finding, depth, [...(isLead ? order : []), ...own], pkg),
+      ...findingBlocks(cluster, finding, depth, [...(isLead ? omitted : []), ...own], pkg),
     ];
   };
   const opening = isOnlyPaused
     ? [heading(title), text(...richTextParts(formatActiveRun(run)))]
     : worst === undefined || leadsItself
       ? []
-      : [heading(`${cluster}: ${findHeadline(diagnosis)?.text ?? formatFindingName(worst, pkg)}`), ...order];
+      : [heading(`${cluster}: ${findHeadline(diagnosis)?.text ?? formatFindingName(worst, pkg)}`), ...omitted];
   // A platform cuts a long message off at the end, so the checks precede the findings without a step.
   const sections = [
     ...(opening.length === 0 ? [] : [opening]),
@@ -124,14 +124,9 @@ function findOwner(steps: readonly RemediationStep[], causes: readonly Finding[]
   return own.find((finding) => causes.includes(finding)) ?? own[0];
 }
 
-/** Gives the order of the steps, which stand under different findings. */
-function orderBlocks(steps: readonly RemediationStep[], pkg: Packaging): readonly Block[] {
-  const required = steps.slice(0, MAX_LISTED_STEPS).filter(({ isOptional }) => !isOptional);
-  const titles = [...new Set(required.map((step) => formatStepTitle(step, pkg)))];
-  const order =
-    titles.length < 2 ? [] : [REMEDIATION_CARD.order(), ...titles.map((title, index) => `${index + 1}. ${title}`)];
+function omittedStepsBlocks(steps: readonly RemediationStep[]): readonly Block[] {
   const more = steps.length - MAX_LISTED_STEPS;
-  return [...order.map((line) => text(line)), ...(more > 0 ? [note(REMEDIATION_CARD.moreSteps(more))] : [])];
+  return more > 0 ? [note(REMEDIATION_CARD.moreSteps(more))] : [];
 }
 
 function findingHeading(finding: Finding, pkg: Packaging, prefix = ''): Block {

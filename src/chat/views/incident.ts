@@ -7,6 +7,7 @@ import type { IncidentData, IncidentsData } from '../../json/data.ts';
 import { assertNever } from '../../domain/common/assert-never.ts';
 import { type IncidentRecord, listOpenProblems } from '../../domain/incident/incident-record.ts';
 import type { OpenProblem } from '../../domain/problems/record.ts';
+import { listProblemRows } from '../../domain/incident/problem-rows.ts';
 import { groupBy } from '../../domain/common/group-by.ts';
 import { hasUserTitle, type Incident, type Attribution } from '../../domain/incident/incident.ts';
 import { isPending, type Run } from '../../domain/run/run.ts';
@@ -23,7 +24,12 @@ import { formatRunHeadline } from '../../messages/cards/run.ts';
 import { progressBlocks, getRunTone } from './run.ts';
 import { formatIncidentsTitle, INCIDENT_CARD } from '../../messages/cards/incident.ts';
 import { SHARED_OUTAGE } from '../../messages/shared-outage.ts';
-import { formatLaterSteps, REMEDIATION_CARD } from '../../messages/remediation-steps.ts';
+import {
+  formatLaterSteps,
+  formatStepWithButton,
+  REMEDIATION_CARD,
+  type StepButton,
+} from '../../messages/remediation-steps.ts';
 import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
 import type { SharedOutage } from '../../domain/watch/shared-outage.ts';
 
@@ -66,8 +72,7 @@ function toIsoTime(event: Attribution | null): string | null {
 interface NextSteps {
   readonly title: string;
   readonly later?: readonly string[] | undefined;
-  /** The label of the button that plans the first step, or that shows its commands. */
-  readonly button?: { readonly label: string; readonly isRepair: boolean } | undefined;
+  readonly button?: StepButton | undefined;
 }
 
 export interface IncidentView {
@@ -148,7 +153,7 @@ function nowBlocks(view: IncidentView): readonly Block[] {
   const advice =
     next === undefined
       ? formatIdleAdvice(view)
-      : joinSentences(INCIDENT_CARD.step(next.title, next.button), formatLaterSteps(next.later ?? []));
+      : joinSentences(`${formatStepWithButton(next.title, next.button)}.`, formatLaterSteps(next.later ?? []));
   return [text(strong(REMEDIATION_CARD.now()), advice)];
 }
 
@@ -173,9 +178,12 @@ function formatIncidentHeadline(view: IncidentView): string {
   const headline = selectHeadline(view);
   if (hasUserTitle(incident) && headline?.isApiDown !== true)
     return truncateSentences(incident.title, MAX_HEADLINE_LENGTH);
-  const hasEnded = owned.problems.length > 0 && listOpenProblems(owned).length === 0;
-  if (hasEnded && !problems.some(({ isAlert }) => isAlert)) return INCIDENT_CARD.ending();
+  if (hasNoProblemLeft(owned) && !problems.some(({ isAlert }) => isAlert)) return INCIDENT_CARD.ending();
   return headline?.text ?? truncateSentences(incident.title, MAX_HEADLINE_LENGTH);
+}
+
+function hasNoProblemLeft(owned: IncidentRecord): boolean {
+  return owned.problems.length > 0 && listOpenProblems(owned).length === 0;
 }
 
 /** The cluster's headline can be about an outage that a user has dismissed, which is not this incident's. */
@@ -209,13 +217,24 @@ function descriptionBlocks(view: IncidentView): readonly Block[] {
     incident.state === 'resolved'
       ? formatPastImpact(owned, view.runs)
       : impact && formatImpact(omitNamedInstances(impact, listed));
-  const title = hasUserTitle(incident) ? incident.title : INCIDENT_CARD.pastProblem(incident.title);
+  const title = hasUserTitle(incident) ? incident.title : formatPastProblems(view);
   return [
     ...(isTitleNeeded ? [truncateSentences(title, MAX_TITLE_LENGTH)] : []),
     ...lines,
     ...(incident.resolved === null || incident.mitigated === null ? [] : [INCIDENT_CARD.mitigation(incident)]),
     ...(instances === null ? [] : [instances]),
   ].map((line) => text(line));
+}
+
+const MAX_PAST_PROBLEMS = 3;
+
+function formatPastProblems({ incident, owned, now }: IncidentView): string {
+  const rows = listProblemRows(owned, [], now);
+  const titles = [...new Set([incident.title, ...rows.map(({ title }) => title)])].slice(0, MAX_PAST_PROBLEMS);
+  const isQuorumOmitted =
+    owned.problems.some(({ kind }) => kind === 'quorum-lost') && rows.every(({ kind }) => kind !== 'quorum-lost');
+  const problems = INCIDENT_CARD.pastProblems(titles);
+  return isQuorumOmitted ? joinSentences(toSentence(problems), INCIDENT_CARD.lostQuorum()) : problems;
 }
 
 function listOutageLine(view: IncidentView): readonly string[] {
@@ -296,12 +315,13 @@ export function incidentsMessage(
 }
 
 /** The card has the color of its worst problem, except while it shows the progress of a run. */
-function getCardTone({ incident, run, plan, problems, impact }: IncidentView): Tone {
+function getCardTone({ incident, run, plan, problems, impact, owned }: IncidentView): Tone {
   if (run !== null && !isPending(run)) return getRunTone(run);
   if (problems.some(({ isAlert }) => isAlert)) return 'danger';
   if (run !== null) return plan === null ? getRunTone(run) : getPlanTone(plan);
   const isAffected = problems.length > 0 || (impact !== null && impact.down.count + impact.unknown.count > 0);
-  return incident.state === 'mitigated' && isAffected ? 'warning' : getTone(incident);
+  if (incident.state === 'mitigated') return isAffected ? 'warning' : 'good';
+  return incident.state !== 'resolved' && hasNoProblemLeft(owned) ? 'warning' : getTone(incident);
 }
 
 function getTone({ state, severity }: Incident): Tone {

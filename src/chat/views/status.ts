@@ -8,7 +8,8 @@ import type { Diagnosis, MemberAssessment } from '../../domain/diagnosis/types.t
 import type { Triage } from '../../domain/remediation/triage.ts';
 import { getShownPhase } from '../../domain/cluster/liveness.ts';
 import { listSightings } from '../../domain/problems/sightings.ts';
-import { risksSecondCopy, type Finding, isHealthyKind } from '../../domain/finding/finding.ts';
+import { cannotWaitForRun } from '../../domain/remediation/remediation-step.ts';
+import { type Finding, isHealthyKind } from '../../domain/finding/finding.ts';
 import { parseReleaseVersion } from '../../domain/observation/release.ts';
 import { formatFindingText, formatFindingTitle } from '../../advice/finding-advice.ts';
 import { hasImpact, type InstanceImpact } from '../../domain/cluster/impact.ts';
@@ -31,7 +32,7 @@ import { formatRunName, formatActiveRun } from '../../messages/actions.ts';
 import { getUrgency } from '../../domain/finding/checks.ts';
 import { getPackaging, type Packaging } from '../../domain/observation/packaging.ts';
 import { findUnexplainedStops } from '../../domain/diagnosis/shared/unread-sources.ts';
-import { listAccepted } from '../../domain/problems/acceptance.ts';
+import { listAccepted, listUnaccepted } from '../../domain/problems/acceptance.ts';
 import { ACCEPTANCE_TEXT } from '../../messages/acceptance.ts';
 
 export interface StatusView {
@@ -156,9 +157,11 @@ function formatHealthySummary(diagnosis: Diagnosis): string {
     .join(' · ');
 }
 
-export function getDiagnosisTone(diagnosis: Diagnosis): Tone {
-  const worst = diagnosis.findings[0]?.severity ?? 'info';
-  return worst === 'critical' ? 'danger' : isHealthy(diagnosis) ? 'good' : 'warning';
+export function getDiagnosisTone(diagnosis: Triage): Tone {
+  // What opens an incident has the color of that incident's card.
+  const hasAlert =
+    diagnosis.findings[0]?.severity === 'critical' || listUnaccepted(diagnosis).some(({ isAlert }) => isAlert);
+  return hasAlert ? 'danger' : isHealthy(diagnosis) ? 'good' : 'warning';
 }
 
 interface FindingList {
@@ -210,13 +213,9 @@ export function adviceBlocks(
   pkg: Packaging,
 ): readonly Block[] {
   if (run === null) return [...remediationSummaryBlocks(remediation, pkg), ...findings.flatMap(configurationFixBlocks)];
-  // Once a run has started, advice may describe one of its intermediate states. Only fencing and a second copy cannot wait.
+  // Once a run has started, advice may describe one of its intermediate states.
   const hasStarted = run.isPaused || run.waitsFor === undefined;
-  const steps = remediation.filter((step) =>
-    hasStarted
-      ? step.findings.some((one) => one.kind === 'dead-member-running' || risksSecondCopy(one))
-      : !step.isOptional,
-  );
+  const steps = remediation.filter((step) => (hasStarted ? cannotWaitForRun(step) : !step.isOptional));
   return [activeRunBlock(run), ...(steps[0]?.action === 'follow-run' ? [] : remediationSummaryBlocks(steps, pkg))];
 }
 

@@ -46,6 +46,15 @@ export function findStart(subject: ReportSubject, { opened }: Incident): number 
   return Math.min(opened.at, subject.problems[0]?.from ?? findFirstFault(subject, opened.at)?.happenedAt ?? Infinity);
 }
 
+/** Lists the runs that were under way when the incident's first problem began. They were not meant to repair it. */
+export function listEarlierRuns(subject: ReportSubject, incident: Incident): readonly Run[] {
+  if (subject.problems.length === 0) return [];
+  const start = findStart(subject, incident);
+  return subject.runs.filter(
+    ({ startedAt, endedAt }) => startedAt !== null && startedAt < start && (endedAt ?? Infinity) >= incident.opened.at,
+  );
+}
+
 /** Lists the members that these runs have removed, as `cluster/member`. */
 export function listRemovedMembers(runs: readonly Run[]): readonly string[] {
   return runs.flatMap(({ state, strategy, cluster, plan }) =>

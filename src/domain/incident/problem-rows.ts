@@ -94,7 +94,10 @@ function isExplained(symptom: OwnedProblem, problems: readonly OwnedProblem[]): 
   for (const { from, end } of causes) {
     if (from > explainedUntil + SYMPTOM_MARGIN_MS) return false;
     explainedUntil = Math.max(explainedUntil, end?.lastSeenAt ?? Infinity);
-    if (explainedUntil + SYMPTOM_MARGIN_MS >= (symptom.end?.lastSeenAt ?? explainedUntil)) return true;
+    const lastSeenAt = symptom.end?.lastSeenAt ?? explainedUntil;
+    // A cause that was out of sight for most of the symptom's time is a glimpse of something larger.
+    const isGlimpse = (end?.at ?? 0) > lastSeenAt && lastSeenAt - explainedUntil > explainedUntil - symptom.from;
+    if (explainedUntil + SYMPTOM_MARGIN_MS >= lastSeenAt && !isGlimpse) return true;
   }
   return false;
 }

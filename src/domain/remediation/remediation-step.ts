@@ -1,7 +1,7 @@
 /** One step of a cluster's remediation list. `src/advice` builds and orders the list. */
 import type { MemberName } from '../common/ids.ts';
 import { type FindingKind, getFindingTraits } from '../finding/finding-kinds.ts';
-import type { Finding } from '../finding/finding.ts';
+import { type Finding, risksSecondCopy } from '../finding/finding.ts';
 import type { ActiveRun, NextCommand } from '../plan/actions.ts';
 import type { AccessProblem } from '../plan/member-access.ts';
 import type { ProcedureRequest } from '../plan/operations/requests.ts';
@@ -101,4 +101,14 @@ export interface RefusalAdvice {
   readonly next: Advice;
   /** The remediation list that `status` shows for the same snapshot. Absent if only the request is at fault. */
   readonly remediation?: readonly RemediationStep[];
+}
+
+/** Fencing a host and stopping a second copy come before a run that has started. */
+export function cannotWaitForRun({ findings }: RemediationStep): boolean {
+  return findings.some((finding) => finding.kind === 'dead-member-running' || risksSecondCopy(finding));
+}
+
+/** A step that says to wait has its commands only for the case that the problem lasts. */
+export function hasShellCommands({ action, commands, choices }: RemediationStep): boolean {
+  return action !== 'wait' && (commands.length > 0 || choices !== undefined);
 }

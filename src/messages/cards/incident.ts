@@ -1,11 +1,13 @@
 /** Text of the incident card and the incident list. */
+import { formatRunName } from '../actions.ts';
 import { shorten } from '../story/lines.ts';
 import { toDisplayName } from '../../domain/common/person.ts';
 import type { Incident, Attribution } from '../../domain/incident/incident.ts';
 import { toSingleLine, truncate } from '../../domain/common/truncate.ts';
-import type { Run } from '../../domain/run/run.ts';
+import { type Run, toActiveRun } from '../../domain/run/run.ts';
 import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
 import { FLAPPING_HOLD_MS } from '../../domain/watch/notice-lifecycle.ts';
+import { lowercaseFirst, toSentence } from '../../text/grammar.ts';
 import { formatDuration, formatMinutes } from '../../text/time.ts';
 import { runNoun } from './values.ts';
 
@@ -19,10 +21,11 @@ export const INCIDENT_CARD = {
   mitigated: (incident: Incident) => `incident mitigated ${formatIncidentDuration(incident, incident.mitigated)}`,
   resolved: (incident: Incident) => `incident resolved ${formatIncidentDuration(incident, incident.resolved)}`,
   mitigation: (incident: Incident) => `It was mitigated ${formatIncidentDuration(incident, incident.mitigated)}.`,
-  step(title: string, button?: { readonly label: string; readonly isRepair: boolean }) {
-    if (button === undefined) return `${title}.`;
-    return `${title} (press ${button.label}${button.isRepair ? '' : ' to see how'}).`;
+  followRun(run: Run) {
+    const name = lowercaseFirst(formatRunName(toActiveRun(run)));
+    return run.state === 'paused' ? `Open the paused ${name}, which says how to continue` : `Wait for ${name} to end`;
   },
+  lostQuorum: () => 'The cluster lost its quorum.',
   ending: () => 'the problem is gone for now',
   awaitConfirmation: ({ isFlapping }: { readonly isFlapping: boolean }) =>
     isFlapping
@@ -36,7 +39,8 @@ export const INCIDENT_CARD = {
     `Note from ${toDisplayName(author ?? actor)}: “${truncate(toSingleLine(author === undefined ? text : (evidence ?? '')), MAX_NOTE_LENGTH)}”`,
   precededBy: (run: Run, { opened }: Incident) =>
     `This began ${formatMinutes(opened.at - (run.endedAt ?? 0))} after the ${runNoun(run)} (run ${run.id}).`,
-  pastProblem: (title: string) => `Problem: ${title}`,
+  pastProblems: (titles: readonly string[]) =>
+    titles.length === 1 ? `Problem: ${titles.join()}` : `Problems: ${titles.map(toSentence).join(' ')}`,
   footnote: ({ id, severity, lead, state }: Incident, run: string | null, openedAt: string) =>
     `${run === null ? '' : `Run ${run} · `}Incident ${id} · severity ${severity} · opened ${openedAt}${formatLead(lead, state)}`,
   none: (severity: string | null) => `No ${severity === null ? '' : `${severity} `}incidents have been recorded.`,

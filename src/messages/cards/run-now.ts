@@ -143,5 +143,6 @@ function adviseOnRemainingProblem(events: readonly RunEvent[]): RichText | null 
   const step = lowercaseFirst(problem.next);
   if (problem.command === undefined) return step === '' ? null : `${step}.`;
   const command = lxdCommand(formatNextCommand(problem.command));
-  return step === '' ? richText`run ${command}.` : richText`${step}: ${command}`;
+  if (step === '') return richText`run ${command}.`;
+  return problem.command.name === 'status' ? richText`${step}, then run ${command}.` : richText`${step}: ${command}`;
 }

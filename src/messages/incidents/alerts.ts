@@ -98,11 +98,16 @@ export function formatIncidentChange(
 }
 
 /** The line for the channel, where the incident's card may be far up. */
-export function formatRelapse({ cluster, id, severity }: Incident, relapse: Relapse, headline: string): string {
+export function formatRelapse(
+  { cluster, id, severity }: Incident,
+  relapse: Relapse,
+  headline: string,
+  step: string | undefined,
+): string {
   const change = {
     reopened: 'was reopened',
     escalated: `is now ${severity}`,
     unacknowledged: 'has a new alert',
   }[relapse];
-  return `${cluster}: ${headline}. Incident ${id} ${change}, and continues in its thread.`;
+  return `${cluster}: ${headline}. Incident ${id} ${change}, and continues in its thread.${step === undefined ? '' : ` Now: ${step}.`}`;
 }

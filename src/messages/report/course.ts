@@ -2,10 +2,11 @@
 import { toVisibleLine } from '../../domain/common/escape-text.ts';
 import { groupBy } from '../../domain/common/group-by.ts';
 import type { Incident } from '../../domain/incident/incident.ts';
-import { listCauses, mayExplainIncident } from '../../domain/incident/post-mortem.ts';
+import { listCauses, listEarlierRuns, mayExplainIncident } from '../../domain/incident/post-mortem.ts';
 import type { ProblemRow } from '../../domain/incident/problem-rows.ts';
 import { listWorstProblems, type ReportSubject } from '../../domain/incident/report-subject.ts';
 import { listTruncated, plural } from '../../text/grammar.ts';
+import { formatRunAction } from '../cards/values.ts';
 import { formatActor } from './common.ts';
 import type { TimedText } from './notes.ts';
 import { shortenTitle } from './problems.ts';
@@ -21,6 +22,10 @@ export function listCourse(
 ): readonly TimedText[] {
   const problems = subject.problems.length > 0 ? listProblems(subject, formatTime) : listUnnamedFindings(subject);
   return [
+    ...listEarlierRuns(subject, incident).map((run) => ({
+      at: run.startedAt ?? run.createdAt,
+      text: `${formatActor(run.requesterDescribedAs)} began to ${formatRunAction(run, 'base')}.`,
+    })),
     ...listRevisionChange(subject),
     ...problems,
     ...listOpening(subject, incident, problems),

@@ -4,6 +4,7 @@
  */
 import { groupBy } from '../../domain/common/group-by.ts';
 import type { Incident } from '../../domain/incident/incident.ts';
+import { listEarlierRuns } from '../../domain/incident/post-mortem.ts';
 import { listProblemSeries, type ProblemSeries } from '../../domain/incident/problem-series.ts';
 import type { ReportSubject } from '../../domain/incident/report-subject.ts';
 import { buildSwimlanes, isDowntime, isLastSeenDown, type Swimlane } from '../../domain/incident/swimlanes.ts';
@@ -71,7 +72,9 @@ function isCompleted({ state }: Run): boolean {
 
 function listRuns(context: Context): readonly TimedText[] {
   const { runs, problems } = context;
-  const getTime = ({ startedAt, createdAt }: Run): number => startedAt ?? createdAt;
+  const earlier = listEarlierRuns(context.subject, context.incident);
+  const getTime = (run: Run): number =>
+    earlier.includes(run) ? (run.endedAt ?? Infinity) : (run.startedAt ?? run.createdAt);
   const shown = runs.filter(
     (run, index) => index >= runs.length - MAX_RUNS || problems.some(({ last }) => last.run === run),
   );
@@ -82,14 +85,14 @@ function listRuns(context: Context): readonly TimedText[] {
 }
 
 /** How a run that has not succeeded is told, as in `Ada tried to …, but the run failed`. */
-const UNFINISHED_RUNS: Readonly<Partial<Record<RunState, readonly [verb: string, outcome: string]>>> = {
-  'awaiting-approval': ['asked', 'and the plan is awaiting approval'],
-  running: ['began', 'and the run is still in progress'],
-  paused: ['began', 'but the run is paused'],
-  accepted: ['began', 'and the run was marked as complete without verification'],
-  failed: ['tried', 'but the run failed'],
-  'rolled-back': ['tried', 'but the run was rolled back'],
-  aborted: ['tried', 'but the run was aborted'],
+const UNFINISHED_RUNS: Readonly<Partial<Record<RunState, readonly [verb: string, link: string, outcome: string]>>> = {
+  'awaiting-approval': ['asked', 'and the plan', 'is awaiting approval'],
+  running: ['began', 'and the run', 'is still in progress'],
+  paused: ['began', 'but the run', 'is paused'],
+  accepted: ['began', 'and the run', 'was marked as complete without verification'],
+  failed: ['tried', 'but the run', 'failed'],
+  'rolled-back': ['tried', 'but the run', 'was rolled back'],
+  aborted: ['tried', 'but the run', 'was aborted'],
 };
 
 function formatRun(run: Run, context: Context): string {
@@ -99,10 +102,16 @@ function formatRun(run: Run, context: Context): string {
   const startedAt = run.startedAt ?? run.createdAt;
   const fixed = problems.filter(({ last }) => last.run === run);
   const credit = fixed.length === 0 ? '' : ` That fixed ${referTo(fixed, context)}.`;
+  // "What happened" says who began a run that was already under way.
+  if (listEarlierRuns(subject, context.incident).includes(run)) {
+    const time = run.endedAt === null ? '' : ` at ${formatTime(run.endedAt)}`;
+    const outcome = run.state === 'succeeded' ? 'was completed' : UNFINISHED_RUNS[run.state]?.[2];
+    return `The run to ${formatRunAction(run, 'base')} ${outcome ?? 'ended'}${time}.${credit}`;
+  }
   if (run.state !== 'succeeded') {
-    const [verb, outcome] = UNFINISHED_RUNS[run.state] ?? ['asked', 'and the run has not started'];
+    const [verb, link, outcome] = UNFINISHED_RUNS[run.state] ?? ['asked', 'and the run', 'has not started'];
     const attempt = `${who} ${verb} to ${formatRunAction(run, 'base')} at ${formatTime(startedAt)}`;
-    return `${attempt}${approval}, ${outcome}.${credit}`;
+    return `${attempt}${approval}, ${link} ${outcome}.${credit}`;
   }
   const endedAt = run.endedAt ?? startedAt;
   const when =

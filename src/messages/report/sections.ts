@@ -106,7 +106,9 @@ export function buildReportImpact(subject: ReportSubject): Impact {
       member: subject.cluster === null ? `${lane.cluster ?? '?'}/${lane.member}` : lane.member,
       out: lane.segments.every(({ state }) => state === 'unknown')
         ? 'not observed'
-        : formatDurationRange(getMemberDowntime(lane, subject.gaps)),
+        : lane.segments.some(isDowntime)
+          ? formatDurationRange(getMemberDowntime(lane, subject.gaps))
+          : 'none observed',
       states: lane.segments
         .map(({ state, from }) => `${STATE_LABELS[state]} ${formatTimestamp(from, subject)}`)
         .join(' → '),

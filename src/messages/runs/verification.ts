@@ -101,7 +101,7 @@ export function formatInstanceChanges(changes: readonly ChangedInstances[]): str
   const clauses = changes.map(
     ({ change, names, all }) => `${formatNames(names, all)} ${inflect(all, 'was', 'were')} ${change}`,
   );
-  return `Changes during the run: ${clauses.join('; ')}.`;
+  return `Changes made outside this run: ${clauses.join('; ')}.`;
 }
 
 function formatContainers(count: number): string {

@@ -80,7 +80,7 @@ test('the list, the card, the webhook and the report give an incident one title'
 
   const [incident] = await team.listIncidents();
   expect(incident).toMatchObject({ state: 'resolved', title: 'm2 is down' });
-  expect(card.text).toContain('Problem: m2 is down');
+  expect(card.text).toContain('Problems: m2 is down. m3 is cut off from m1 and m2.');
   expect(team.events.at(-1).text).toContain('m2 is down');
   expect(await team.readReport(incident)).toMatch(/^# prod: m2 is down/);
 });
@@ -108,4 +108,26 @@ test('the card of a flapping link says that it is gone for now, and what to do',
 
   expect(card.summary).toBe('prod: the problem is gone for now');
   expect(card.text).toContain('Now: Find out why it keeps coming back.');
+});
+
+test('the incident of a host that does not return from its reboot leads to the paused run, and blames no repair', async () => {
+  const team = await startTeam('prod');
+  const site = team.sites.prod;
+  site.member('m2').faults.failsToBoot = true;
+  await team.type('Ada', 'reboot prod m2');
+  await team.type('Ben', 'approve --confirm-stop 2');
+  await team.watch(3);
+
+  const card = listTopLevel(team.messages).find(({ summary }) => summary === 'prod: m2 is down');
+  expect(card.text).toMatch(/Now: Open the paused run r\w+ \(reboot\)/);
+  expect(card.actions.map(({ command }) => command)).toContainEqual(expect.stringMatching(/^runs r/));
+
+  site.member('m2').faults.failsToBoot = false;
+  repairHost(site, site.member('m2'));
+  await team.watch(2);
+  await team.type('Ada', 'resume retry');
+  await team.watch(10);
+  const report = await team.readReport((await team.listIncidents())[0]);
+  expect(report).toMatch(/Ada began to reboot m2\.[^]*## Fix[^]*The run to reboot m2 was completed/);
+  expect(report).not.toContain('fixed nothing');
 });

@@ -60,9 +60,6 @@ test('the explanation has each step under its own finding, in the order of the s
   const outline = blocks.map((block) => (block.kind === 'heading' ? `# ${block.text}` : toLine(block)));
   expect(outline.filter((line) => /^(?:# (?!Checks)|Now: |Then: |\d\. |Do this in order)/.test(line))).toEqual([
     expect.stringMatching(/^# .*prod: .*disk/i),
-    'Do this in order:',
-    '1. Free up disk space on m2',
-    '2. Start LXD on m2',
     expect.stringMatching(/^Now: Free up disk space on m2/),
     expect.stringMatching(/^# .*LXD is stopped on m2/),
     expect.stringMatching(/^Then: Start LXD on m2/),

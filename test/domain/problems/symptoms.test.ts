@@ -35,6 +35,12 @@ test('a problem that is out of sight explains only a symptom that is out of sigh
   expect(withoutSymptoms([cut, { ...parse('quorum-lost'), lastSeenAt: 1 }])).toEqual([cut]);
 });
 
+test('a cut that one probe saw does not stand for the lost quorum that hid it', () => {
+  const end = { at: 2 * MINUTE_MS, lastSeenAt: 0, reason: 'cleared' };
+  const problems = [{ ...aProblem('peer-unreachable@m2', 0, 2), end }, aProblem('quorum-lost', 0, 1)];
+  expect(listProblemRows({ ...EMPTY_INCIDENT_RECORD, problems }, [], 20 * MINUTE_MS)).toHaveLength(2);
+});
+
 function aProblem(key: string, fromMin: number, toMin: number) {
   const [from, at] = [fromMin * MINUTE_MS, toMin * MINUTE_MS];
   const end = { at, lastSeenAt: at, reason: 'cleared' };

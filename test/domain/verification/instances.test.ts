@@ -114,7 +114,9 @@ describe('the result', () => {
   test('tells the instances that the daemon started from those that users changed', () => {
     const [autostarted, { changes }] = reportInstanceChanges(runWith('reload'), evidence);
     expect(autostarted).toEqual({ code: 'instances-started', started: [{ member: 'm1', names: ['db1'], all: 1 }] });
-    expect(formatInstanceChanges(changes)).toBe('Changes during the run: “shop/ci” was started; web1 was restarted.');
+    expect(formatInstanceChanges(changes)).toBe(
+      'Changes made outside this run: “shop/ci” was started; web1 was restarted.',
+    );
   });
 
   test.for([

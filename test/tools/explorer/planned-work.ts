@@ -123,7 +123,7 @@ async function expectSuccess(stage: Stage, work: PlannedWork, start: Snapshot): 
 function checkResult(stage: Stage, work: PlannedWork, start: Snapshot): void {
   const { simulation, users, operator, log } = stage;
   const end = takeSnapshot(simulation);
-  const [, sentence = ''] = /Changes during the run: ([^.]+)\./.exec(operator.card.text) ?? [];
+  const [, sentence = ''] = /Changes made outside this run: ([^.]+)\./.exec(operator.card.text) ?? [];
   log(`  result: ${sentence || 'no instance is named'}`);
   const listRequests = (name: string, from: number, to: number) =>
     users.changes.filter(({ instance, startedAt, endedAt }) => instance === name && endedAt >= from && startedAt <= to);
