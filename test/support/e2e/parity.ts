@@ -246,10 +246,11 @@ export function findMissingWords(
   if (driverName === 'discord' && title?.kind === 'heading' && /^[✗!] /.test(title.text))
     visibleWords.add(title.text[0]);
   const { summary, blocks } = getLatestRevision(recorded).message;
-  const isInSummary =
-    driverName === 'discord' && blocks[0]?.kind === 'heading' && summary.startsWith(`${blocks[0].text}: `);
-  // Discord merges the heading into the summary line, which adds a colon after the heading's last word.
-  const plain = isInSummary ? toPlainText(recorded).replace('\n', ': ') : toPlainText(recorded);
+  const separator = [': ', '. '].find(
+    (one) => driverName === 'discord' && blocks[0]?.kind === 'heading' && summary.startsWith(blocks[0].text + one),
+  );
+  // Discord merges the heading into the summary line, which adds a colon or a period after the heading's last word.
+  const plain = separator === undefined ? toPlainText(recorded) : toPlainText(recorded).replace('\n', separator);
   return splitWords(plain).filter((word) => !visibleWords.has(word));
 }
 

@@ -122,7 +122,7 @@ export const SECOND_FAULT: Conversation = {
     team.setFreeBytes('m3', freeBytes);
     await team.untilSaid(/This alert has ended/);
     await crash(team, 'm1');
-    await team.untilSaid(/has no quorum/);
+    await team.untilSaid(/the API is down/);
     await run('recover prod', 'LXD crashed');
     await team.until('the next step', () =>
       Object.values(team.read()).every((screen) => findIncidentThread(screen).card.text.includes('Now:')),
