@@ -84,11 +84,21 @@ export function formatPlainFindingTitle(finding: FindingData, pkg: Packaging): s
   return details === undefined ? name : `${name}: ${details}`;
 }
 
-/** The finding's title. An advisory about a healthy cluster says so, so that it does not read like an alert. */
-export function formatFindingTitle(finding: FindingTitleData & Pick<Finding, 'isAccepted'>, pkg: Packaging): string {
-  const title = formatPlainFindingTitle(finding, pkg);
-  if (finding.isAccepted === true) return `${title} (accepted)`;
-  return finding.besides === 'in-step' ? `${title} (the cluster is otherwise healthy)` : title;
+type AnnotatedFinding = FindingTitleData & Pick<Finding, 'isAccepted'>;
+
+/** An advisory about a healthy cluster says so, so that it does not read like an alert. */
+function formatAnnotation({ isAccepted, besides }: AnnotatedFinding): string {
+  if (isAccepted === true) return ' (accepted)';
+  return besides === 'in-step' ? ' (the cluster is otherwise healthy)' : '';
+}
+
+export function formatFindingTitle(finding: AnnotatedFinding, pkg: Packaging): string {
+  return formatPlainFindingTitle(finding, pkg) + formatAnnotation(finding);
+}
+
+/** Like `formatFindingTitle`, but without the details. */
+export function formatFindingHeading(finding: AnnotatedFinding, pkg: Packaging): string {
+  return formatFindingName(finding, pkg) + formatAnnotation(finding);
 }
 
 /** Explains what happened and what each member will do on its next restart. */

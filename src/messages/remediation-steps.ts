@@ -100,12 +100,20 @@ function findStorageTitle({ kind, says, members }: Finding): string | undefined 
   return says.failure.of === 'volumes' ? `Repair the read-only volumes in ${pool}` : `Repair ${pool}`;
 }
 
+function findSpecificTitle({
+  action,
+  findings: [finding],
+}: Pick<RemediationStep, 'action' | 'findings'>): string | undefined {
+  return finding && (findStorageTitle(finding) ?? TITLES_BY_FINDING[action]?.[finding.kind]);
+}
+
 /** A few words for a step that is only named. */
 export function formatStepTitle(
-  { action, members, findings: [finding] }: Pick<RemediationStep, 'action' | 'members' | 'findings'>,
+  step: Pick<RemediationStep, 'action' | 'members' | 'findings'>,
   pkg: Packaging,
 ): string {
-  const specific = finding && (findStorageTitle(finding) ?? TITLES_BY_FINDING[action]?.[finding.kind]);
+  const { action, members } = step;
+  const specific = findSpecificTitle(step);
   if (specific !== undefined) return specific;
   const names = members.length === 0 ? 'the members' : listTruncated(members);
   return STEP_TITLES[action](members.length === 0 ? '' : ` on ${names}`, names, pkg);
@@ -113,7 +121,9 @@ export function formatStepTitle(
 
 /** A step without commands consists of its sentence, which the title would leave out. */
 export function formatBriefStep(step: RemediationStep, pkg: Packaging): string {
-  const isSentence = step.isManual && step.commands.length === 0 && step.choices === undefined;
+  const isBare = step.commands.length === 0 && step.choices === undefined;
+  const hasNoTitle = step.action === 'investigate' && findSpecificTitle(step) === undefined;
+  const isSentence = step.isManual && (isBare || hasNoTitle);
   const sentence = isSentence ? splitSentences(step.text)[0] : undefined;
   return sentence?.replace(/\.$/, '') ?? formatStepTitle(step, pkg);
 }
@@ -247,18 +257,9 @@ export function listLaterStepTitles(steps: readonly RemediationStep[], pkg: Pack
   return [...new Set(titles)].slice(1);
 }
 
-/** A card names this many later steps. */
-const MAX_LATER_STEPS = 2;
-
-/** Returns sentences such as `Then check the host and network of m2.`, or null if there is no later step. */
-export function formatLaterSteps(titles: readonly string[]): string | null {
-  if (titles.length === 0) return null;
-  const more = titles.length - MAX_LATER_STEPS;
-  const named = titles.slice(0, MAX_LATER_STEPS).map(lowercaseFirst).join(', and then ');
-  return joinSentences(
-    `Then ${named}.`,
-    more > 0 ? `${plural(more, 'more step follows', 'more steps follow')}.` : null,
-  );
+/** Names the step after the first, as in `Then check the host and network of m2.` The card moves on as steps are done. */
+export function formatLaterSteps([title]: readonly string[]): string | null {
+  return title === undefined ? null : `Then ${lowercaseFirst(title)}.`;
 }
 
 function getNeedLabels(pkg: Packaging): Readonly<Record<Need, string>> {
@@ -301,6 +302,7 @@ export function formatUnmetNeeds(needs: readonly NeedResult[], pkg: Packaging): 
 export const REMEDIATION_CARD = {
   now: () => 'Now: ',
   later: () => 'Then: ',
+  afterIncident: (step: string) => `Follow the incident's card first. Then ${lowercaseFirst(step)}`,
   optional: () => 'Optional: ',
   moreSteps: (count: number) => `${plural(count, 'more step')} not shown. The list moves up as steps are done.`,
   seeExplain: () => 'The explain command lists the shell commands',

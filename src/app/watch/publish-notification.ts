@@ -11,6 +11,7 @@ import type { WatchEvent } from '../../domain/timeline/event-payloads.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
 import { isAcceptable, nameWarnings } from '../../domain/problems/acceptance.ts';
+import type { ProblemRecord } from '../../domain/problems/record.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { listAffectedMembers } from '../../domain/run/steps.ts';
 import { MINUTE_MS } from '../../domain/time/units.ts';
@@ -20,13 +21,18 @@ import type { WatchNotification } from '../../domain/watch/notifications.ts';
 import { formatUnchecked } from '../../messages/cards/status.ts';
 import { formatFindingText } from '../../advice/finding-advice.ts';
 import { getCommandLabel } from '../button-tokens/command-button.ts';
-import { formatBriefStep, formatStepWithButton } from '../../messages/remediation-steps.ts';
-import { formatAlertMitigated, formatAlertResolved, formatPartialRecovery } from '../../messages/incidents/endings.ts';
+import { formatBriefStep, formatStepWithButton, REMEDIATION_CARD } from '../../messages/remediation-steps.ts';
+import {
+  formatAlertMitigated,
+  formatAlertResolved,
+  formatPartialRecovery,
+  formatRecurrence,
+} from '../../messages/incidents/endings.ts';
 import { formatEarlyWarning, formatUpdateOffer } from '../../messages/watch.ts';
 import { isExplainedAlert } from '../../domain/problems/symptoms.ts';
 import { joinSentences, splitSentences, toSentence } from '../../text/grammar.ts';
 import { loadIncidentRecord } from '../problems/stored-incident-record.ts';
-import { loadRecord } from '../problems/stored-record.ts';
+import { loadRecord, type StoredRecord } from '../problems/stored-record.ts';
 import { withdrawRepairPlan } from '../run/pending-approvals.ts';
 import { loadPackaging } from '../status/run-history.ts';
 import { appendOnce, buildEntry, buildPayload, publishEntries, showIncident } from './post-entries.ts';
@@ -76,7 +82,8 @@ async function publishWarnings(
   const pkg = await loadPackaging(deps.store, cluster.name);
   const open = await deps.store.findOpenIncident(cluster.name);
   const now = deps.clock.nowMs();
-  const { problems } = (await loadRecord(deps.store, cluster.name)).record;
+  const stored = await loadRecord(deps.store, cluster.name);
+  const { problems } = stored.record;
   const entries = warnings.map((warning): NewTimelineEntry => {
     const code = findLastCommand(warning.next)?.name === 'upgrade' ? 'offer' : 'warning';
     const { severity } = warning.finding;
@@ -87,7 +94,7 @@ async function publishWarnings(
     const payload: WatchEvent = {
       ...(isNote(warning) ? { code } : buildPayload(code, warning)),
       since,
-      ...(warning.severity === 'info' ? { isInformational: true } : buildWarningCard(cluster, warning, pkg)),
+      ...(warning.severity === 'info' ? { isInformational: true } : buildWarningCard(cluster, warning, stored, pkg)),
       ...(brief && { brief }),
       ...(isExplainedAlert(warning, problems) && { isImplied: true }),
       ...(acceptable.length > 0 && {
@@ -106,9 +113,28 @@ async function publishWarnings(
   await publishEntries(deps, cluster, entries);
 }
 
-function buildWarningCard({ name }: ClusterConfig, { finding, next }: Alert, pkg: Packaging): Pick<WatchEvent, 'card'> {
+const TOGETHER_MS = 2 * MINUTE_MS;
+
+/** Such a warning is about a member that has an alert, or has appeared with one, so its step must not compete with the alert's. */
+function accompaniesAlert({ members }: Alert, { problems, probe }: ProblemRecord): boolean {
+  return problems.some(
+    ({ isAlert, member, alertedAt }) =>
+      isAlert &&
+      ((member !== null && members.includes(member)) || (probe?.endedAt ?? 0) - (alertedAt ?? 0) < TOGETHER_MS),
+  );
+}
+
+function buildWarningCard(
+  { name }: ClusterConfig,
+  warning: Alert,
+  stored: StoredRecord,
+  pkg: Packaging,
+): Pick<WatchEvent, 'card'> {
+  const { finding, next } = warning;
   if (next === null) return {};
-  const command = findPerformingCommand(next);
+  const step = formatBriefStep(next, pkg);
+  const isSecond = step !== stored.next?.title && accompaniesAlert(warning, stored.record);
+  const command = isSecond ? null : findPerformingCommand(next);
   const line = command === null ? `explain ${name}` : formatNextCommand(command);
   const button = { label: getCommandLabel(line), showsCommands: command === null };
   const hasCommands = hasShellCommands(next);
@@ -117,7 +143,9 @@ function buildWarningCard({ name }: ClusterConfig, { finding, next }: Alert, pkg
     card: {
       headline: `${name}: ${title}`,
       cause: joinSentences(details === undefined ? null : toSentence(details), splitSentences(cause)[0] ?? null),
-      step: formatStepWithButton(formatBriefStep(next, pkg), command === null && !hasCommands ? undefined : button),
+      step: isSecond
+        ? REMEDIATION_CARD.afterIncident(step)
+        : formatStepWithButton(step, command === null && !hasCommands ? undefined : button),
       command: line,
     },
   };
@@ -181,6 +209,7 @@ async function publishAllClear(
   const rows = listProblemRows(owned, runs.toReversed(), deps.clock.nowMs());
   const summary = joinSentences(
     formatAlertResolved(notification, rows),
+    formatRecurrence(incident),
     ...notification.unchecked.map(formatUnchecked),
   );
   if (!owned.isLeftToUsers) {

@@ -6,10 +6,16 @@
 import { findNextStep, type RemediationStep } from '../../domain/remediation/remediation-step.ts';
 import type { ExplanationData } from '../../json/data.ts';
 import { type Evidence, type Finding, isHealthyKind } from '../../domain/finding/finding.ts';
-import { formatFindingCause, formatFindingName, formatFindingTitle } from '../../advice/finding-advice.ts';
+import {
+  formatFindingCause,
+  formatFindingHeading,
+  formatFindingName,
+  formatFindingText,
+  formatFindingTitle,
+} from '../../advice/finding-advice.ts';
 import { formatMissingMembersYaml } from '../../advice/shared/inventory-mismatches.ts';
 import { formatEvidence, formatEvidenceSource } from '../../messages/evidence.ts';
-import { splitSentences, listAll } from '../../text/grammar.ts';
+import { splitSentences, toSentence, listAll } from '../../text/grammar.ts';
 import { verbatim, code, divider, heading, message, note, text, richTextParts } from '../build.ts';
 import type { Action, Block, Message } from '../message.ts';
 import { SEVERITY_SYMBOLS } from '../../messages/cards/values.ts';
@@ -85,7 +91,7 @@ export function explanationMessage(
   const withSteps = [...new Set(owners)].filter((owner) => owner !== undefined);
   const leading = withSteps.length > 0 || isOnlyPaused ? withSteps : findings.slice(0, 1);
   const paused = isOnlyPaused ? STATUS_CARD.runPaused() : null;
-  const title = `${cluster}: ${paused ?? (worst === undefined ? EXPLANATION_CARD.nothing() : formatFindingTitle(worst, pkg))}`;
+  const title = `${cluster}: ${paused ?? (worst === undefined ? EXPLANATION_CARD.nothing() : formatFindingHeading(worst, pkg))}`;
   const leadsItself = !isOnlyPaused && leading[0] === worst;
   const omitted = omittedStepsBlocks(diagnosis.remediation);
   const buildSection = (finding: Finding): readonly Block[] => {
@@ -130,7 +136,7 @@ function omittedStepsBlocks(steps: readonly RemediationStep[]): readonly Block[]
 }
 
 function findingHeading(finding: Finding, pkg: Packaging, prefix = ''): Block {
-  return heading(`${SEVERITY_SYMBOLS[getUrgency(finding)]} ${prefix}${formatFindingTitle(finding, pkg)}`);
+  return heading(`${SEVERITY_SYMBOLS[getUrgency(finding)]} ${prefix}${formatFindingHeading(finding, pkg)}`);
 }
 
 /** The first sentence of a finding's text names the cause, and the others describe its effect. */
@@ -141,11 +147,13 @@ function findingBlocks(
   nextStep: readonly Block[],
   pkg: Packaging,
 ): readonly Block[] {
-  const [why = '', ...more] = splitSentences(formatFindingCause(finding, pkg));
+  const { details, cause } = formatFindingText(finding, pkg);
+  const [why = '', ...more] = splitSentences(cause);
   const yaml = formatMissingMembersYaml(finding);
   const evidence = finding.evidence.map((one) => evidenceLine(one, pkg));
   const missing = finding.extensionsMissing;
   return [
+    ...(details === undefined ? [] : [text(toSentence(details))]),
     text(why),
     ...(more.length === 0 ? [] : [text(more.join(' '))]),
     ...nextStep,

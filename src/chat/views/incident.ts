@@ -7,7 +7,7 @@ import type { IncidentData, IncidentsData } from '../../json/data.ts';
 import { assertNever } from '../../domain/common/assert-never.ts';
 import { type IncidentRecord, listOpenProblems } from '../../domain/incident/incident-record.ts';
 import type { OpenProblem } from '../../domain/problems/record.ts';
-import { listProblemRows } from '../../domain/incident/problem-rows.ts';
+import { listProblemRows, sortByHarm } from '../../domain/incident/problem-rows.ts';
 import { groupBy } from '../../domain/common/group-by.ts';
 import { hasUserTitle, type Incident, type Attribution } from '../../domain/incident/incident.ts';
 import { isPending, type Run } from '../../domain/run/run.ts';
@@ -157,10 +157,12 @@ function nowBlocks(view: IncidentView): readonly Block[] {
   return [text(strong(REMEDIATION_CARD.now()), advice)];
 }
 
-function formatIdleAdvice({ owned, problems, impact }: IncidentView): string {
+function formatIdleAdvice({ incident, owned, problems, impact }: IncidentView): string {
   if (owned.isLeftToUsers || owned.problems.length === 0) return INCIDENT_CARD.resolveYourself();
   if (problems.length > 0 || (impact !== null && impact.down.count > 0)) return INCIDENT_CARD.checkStatus();
-  return INCIDENT_CARD.awaitConfirmation({ isFlapping: countOccurrences(owned) >= FLAPPING_STARTS });
+  if (countOccurrences(owned) >= FLAPPING_STARTS) return INCIDENT_CARD.flapping();
+  // The cluster of any other incident may not be monitored.
+  return incident.origin === 'watch' ? INCIDENT_CARD.awaitConfirmation() : INCIDENT_CARD.resolveRecovered();
 }
 
 /** Returns how often the most frequent of the incident's problems has occurred. */
@@ -230,11 +232,13 @@ const MAX_PAST_PROBLEMS = 3;
 
 function formatPastProblems({ incident, owned, now }: IncidentView): string {
   const rows = listProblemRows(owned, [], now);
-  const titles = [...new Set([incident.title, ...rows.map(({ title }) => title)])].slice(0, MAX_PAST_PROBLEMS);
+  const titles = [...new Set([incident.title, ...sortByHarm(rows, 1, now).map(({ title }) => title)])].slice(
+    0,
+    MAX_PAST_PROBLEMS,
+  );
   const isQuorumOmitted =
     owned.problems.some(({ kind }) => kind === 'quorum-lost') && rows.every(({ kind }) => kind !== 'quorum-lost');
-  const problems = INCIDENT_CARD.pastProblems(titles);
-  return isQuorumOmitted ? joinSentences(toSentence(problems), INCIDENT_CARD.lostQuorum()) : problems;
+  return joinSentences(INCIDENT_CARD.pastProblems(titles), isQuorumOmitted ? INCIDENT_CARD.lostQuorum() : null);
 }
 
 function listOutageLine(view: IncidentView): readonly string[] {

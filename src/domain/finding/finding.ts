@@ -66,6 +66,11 @@ export function suggestsRecovery<K extends FindingKind>({ kind, says }: FindingD
   return getKindDefinition(kind).suggestsRecovery?.(says) ?? false;
 }
 
+/** Whether the finding only stands for an open problem that the probe could not see. */
+export function isUnverified({ kind, says }: Finding): boolean {
+  return kind === 'source-unreadable' && says.of === 'problem';
+}
+
 /** Whether this kind of finding says that the cluster is healthy. */
 export function isHealthyKind(kind: string | null | undefined): boolean {
   return kind === 'in-step';

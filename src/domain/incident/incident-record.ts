@@ -11,7 +11,7 @@ import type { ClusterObservation } from '../observation/observation.ts';
 import type { EndedProblem, RecordChange } from '../problems/advance.ts';
 import { listProblems, type OpenProblem, type ProblemRecord } from '../problems/record.ts';
 import { doesOwnDamage, isHostDown, isOnlyLossOfSight } from '../problems/sightings.ts';
-import { withoutSymptoms } from '../problems/symptoms.ts';
+import { withoutSuperseded, withoutSymptoms } from '../problems/symptoms.ts';
 import { MINUTE_MS } from '../time/units.ts';
 import type { Incident } from './incident.ts';
 import { advanceOwnedInstances, takeInstances, type OwnedInstance } from './instance-downtime.ts';
@@ -87,7 +87,8 @@ export function selectProblems(owned: IncidentRecord, record: ProblemRecord): re
   const keys = new Set(listOpenProblems(owned).map(toProblemKey));
   const open = listProblems(record);
   const own = open.filter((problem) => keys.has(toProblemKey(problem)));
-  return withoutSymptoms(own.length > 0 ? own : open.filter((problem) => !(toProblemKey(problem) in owned.dismissed)));
+  const selected = own.length > 0 ? own : open.filter((problem) => !(toProblemKey(problem) in owned.dismissed));
+  return withoutSuperseded(withoutSymptoms(selected));
 }
 
 /** Makes these open problems the incident's, with the instances that have been affected since they began. */

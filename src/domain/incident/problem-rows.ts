@@ -1,6 +1,7 @@
 /** Sums up an incident's problems for people: one row for each thing that went wrong, with its harm and its repair. */
 import { groupBy } from '../common/group-by.ts';
-import { getProblemTraits } from '../finding/finding-kinds.ts';
+import type { CheckId } from '../finding/check-ids.ts';
+import { getFindingTraits, getProblemTraits } from '../finding/finding-kinds.ts';
 import { isOnlyLossOfSight } from '../problems/sightings.ts';
 import { type Candidate, explains } from '../problems/symptoms.ts';
 import type { Run, StepRecord } from '../run/run.ts';
@@ -61,6 +62,7 @@ export function listProblemRows(
     (!row.isLossOfSight || next.isLossOfSight || next.from - row.from <= TOGETHER_MS);
   const coincides = (row: ProblemRow, next: ProblemRow): boolean =>
     next.run === row.run &&
+    !next.members.some((member) => row.members.includes(member)) &&
     next.from - row.from <= TOGETHER_MS &&
     Math.abs((next.end?.at ?? now) - (row.end?.at ?? now)) <= TOGETHER_MS &&
     (next.end === null) === (row.end === null);
@@ -102,6 +104,9 @@ function isExplained(symptom: OwnedProblem, problems: readonly OwnedProblem[]): 
   return false;
 }
 
+/** A problem of these checks is a fault of its own, however short it was. */
+const LASTING_CHECKS: ReadonlySet<CheckId | null> = new Set([null, 'host', 'versions', 'storage', 'networks']);
+
 /** A short state on a member's way back, such as its start, is part of the problem before it. */
 function dropPassing(rows: readonly ProblemRow[]): readonly ProblemRow[] {
   const ends = new Set(
@@ -109,8 +114,12 @@ function dropPassing(rows: readonly ProblemRow[]): readonly ProblemRow[] {
       end !== null && end.at > from ? members.map((name) => `${name} ${end.at}`) : [],
     ),
   );
-  const isPassing = ({ members, from, end }: ProblemRow): boolean =>
-    end !== null && end.lastSeenAt - from < TOGETHER_MS && members.some((name) => ends.has(`${name} ${from}`));
+  const isPassing = ({ kind, members, from, end }: ProblemRow): boolean =>
+    kind !== 'outage' &&
+    !LASTING_CHECKS.has(getFindingTraits(kind).check) &&
+    end !== null &&
+    end.lastSeenAt - from < TOGETHER_MS &&
+    members.some((name) => ends.has(`${name} ${from}`));
   return rows.filter((row) => !isPassing(row));
 }
 
@@ -159,12 +168,13 @@ export function measureRow({ from, end }: ProblemRow, now: number): number {
 
 /**
  * Sorts by harm: the observed duration times the number of members, where a problem of the whole cluster counts for all of them.
- * A loss of sight comes last.
+ * A loss of sight comes last, and so does giving up a member, which is a response to the problem.
  */
 export function sortByHarm(rows: readonly ProblemRow[], memberCount: number, now: number): readonly ProblemRow[] {
   const measureHarm = ({ from, end, members }: ProblemRow): number =>
     Math.max(0, (end?.lastSeenAt ?? now) - from) * (members.length || memberCount);
-  return rows.toSorted((a, b) => Number(a.isLossOfSight) - Number(b.isLossOfSight) || measureHarm(b) - measureHarm(a));
+  const getRank = ({ isLossOfSight, kind }: ProblemRow): number => Number(isLossOfSight || kind === 'declared-dead');
+  return rows.toSorted((a, b) => getRank(a) - getRank(b) || measureHarm(b) - measureHarm(a));
 }
 
 /** An incident is named after the problem that has done the most harm, unless a user has named it. */

@@ -6,7 +6,7 @@ import type { ProblemKind } from '../diagnosis/problem-sources.ts';
 import type { Diagnosis } from '../diagnosis/types.ts';
 import type { CheckId } from '../finding/check-ids.ts';
 import { getFindingTraits, getProblemTraits } from '../finding/finding-kinds.ts';
-import type { Finding } from '../finding/finding.ts';
+import { type Finding, isUnverified } from '../finding/finding.ts';
 import { isLossOfSight, listSightings } from './sightings.ts';
 
 export interface Candidate {
@@ -56,6 +56,22 @@ export function withoutSymptoms<Problem extends Candidate>(
   );
 }
 
+/** That a member cannot be read says nothing about its earlier problems, so it does not count. */
+function listAlertedMembers(problems: readonly Candidate[]): readonly string[] {
+  const current = problems.filter(
+    ({ kind, isAlert, lastSeenAt }) => isAlert && lastSeenAt == null && kind !== 'outage',
+  );
+  return current.flatMap(({ kind, member }) => (isLossOfSight(kind) ? [] : (member ?? [])));
+}
+
+/** Leaves out the problems that are out of sight on a member whose current alert is known, and stands for them. */
+export function withoutSuperseded<Problem extends Candidate>(problems: readonly Problem[]): readonly Problem[] {
+  const alerted = listAlertedMembers(problems);
+  return problems.filter(
+    ({ member, lastSeenAt }) => lastSeenAt == null || member === null || !alerted.includes(member),
+  );
+}
+
 /** Whether the open problems explain all that an alert or a warning is about. */
 export function isExplainedAlert(
   { conditions }: { readonly conditions: readonly Omit<Candidate, 'isAlert'>[] },
@@ -70,5 +86,10 @@ export function listCauseFindings(diagnosis: Diagnosis): readonly Finding[] {
   const sightings = listSightings(diagnosis);
   const withProblems = new Set(sightings.map(({ finding }) => finding));
   const causes = new Set(withoutSymptoms(sightings).map(({ finding }) => finding));
-  return diagnosis.findings.filter((finding) => causes.has(finding) || !withProblems.has(finding));
+  const alerted = listAlertedMembers(sightings);
+  const isSuperseded = (finding: Finding): boolean =>
+    isUnverified(finding) && finding.members.length > 0 && finding.members.every((member) => alerted.includes(member));
+  return diagnosis.findings.filter(
+    (finding) => causes.has(finding) || !(withProblems.has(finding) || isSuperseded(finding)),
+  );
 }

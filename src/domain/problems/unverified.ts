@@ -48,7 +48,3 @@ function nameProblems(context: DiagnosisContext, problems: readonly KnownProblem
     { severity: 'warning', subjects: [], evidence: [] },
   );
 }
-
-export function isUnverified({ kind, says }: Finding): boolean {
-  return kind === 'source-unreadable' && says.of === 'problem';
-}

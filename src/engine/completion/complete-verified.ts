@@ -28,7 +28,7 @@ import {
 } from '../../procedures/shared/effect-messages.ts';
 import { getMessages } from '../../procedures/index.ts';
 import { getPackaging } from '../../domain/observation/packaging.ts';
-import { isUnverified } from '../../domain/problems/unverified.ts';
+import { isUnverified } from '../../domain/finding/finding.ts';
 
 /**
  * The run ends as `accepted` instead of `succeeded` if a significant step was marked as done manually. The final state

@@ -50,7 +50,13 @@ export function findHeadline(diagnosis: Diagnosis): Headline | undefined {
   if (states.every(isStopped)) return { text: formatStates(states, states, pkg), isApiDown: true, covers };
   if (isApiDown(diagnosis, states))
     return { text: 'the API is down', isApiDown: true, reason: findVoterCount(diagnosis, causes) };
-  const cause = causes.find((finding) => (finding === worst || !isAdvisory(finding.kind)) && accountsFor(finding, out));
+  // The first step is about the worst finding, so a critical one leads even while another member is out.
+  const isElsewhere =
+    worst.members.length > 0 && out.every(({ member }) => !listExplainedMembers(worst).includes(member));
+  const cause =
+    worst.severity === 'critical' && isElsewhere && states.some(isServing)
+      ? worst
+      : causes.find((finding) => (finding === worst || !isAdvisory(finding.kind)) && accountsFor(finding, out));
   if (cause !== undefined) return { text: formatFindingName(cause, pkg), isApiDown: false };
   return { text: formatStates(out, states, pkg), isApiDown: false, covers };
 }
@@ -100,7 +106,7 @@ const CLAUSES: readonly (readonly [readonly MemberCondition[], (subject: Subject
   [['frozen'], ({ who, product }) => `${product} is hung on ${who}`],
   [['unreachable'], ({ who, count }) => `${who} ${inflect(count, 'is', 'are')} not responding`],
   [['no-quorum'], ({ who, count }) => `${who} ${inflect(count, 'has', 'have')} no quorum`],
-  [['no-database'], ({ who, count }) => `${who} ${inflect(count, 'has', 'have')} no database`],
+  [['no-database'], ({ who }) => `${who} cannot reach the database`],
   [['waiting'], ({ who, product }) => `${product} is not ready on ${who}`],
   [['slow'], ({ who, count }) => `${who} ${inflect(count, 'is', 'are')} overloaded`],
   [['not-probed', 'unknown'], ({ who, product }) => `${product}'s state is unknown on ${who}`],

@@ -27,10 +27,10 @@ export const INCIDENT_CARD = {
   },
   lostQuorum: () => 'The cluster lost its quorum.',
   ending: () => 'the problem is gone for now',
-  awaitConfirmation: ({ isFlapping }: { readonly isFlapping: boolean }) =>
-    isFlapping
-      ? `Find out why it keeps coming back. The incident stays open until it has been gone for ${formatDuration(FLAPPING_HOLD_MS)}.`
-      : 'Press Resolve, or wait for monitoring to confirm the recovery, if it is on.',
+  flapping: () =>
+    `Find out why it keeps coming back. The incident stays open until it has been gone for ${formatDuration(FLAPPING_HOLD_MS)}.`,
+  awaitConfirmation: () => 'Nothing to do. The incident ends when two probes have confirmed the recovery.',
+  resolveRecovered: () => 'Press Resolve, because the cluster has recovered.',
   resolveYourself: () => 'Press Resolve when this is over. Lockstep does not resolve this incident itself.',
   checkStatus: () => 'Press Status to check the cluster.',
   resolution: (summary: string) => `Resolution: ${summary}`,
@@ -39,8 +39,7 @@ export const INCIDENT_CARD = {
     `Note from ${toDisplayName(author ?? actor)}: “${truncate(toSingleLine(author === undefined ? text : (evidence ?? '')), MAX_NOTE_LENGTH)}”`,
   precededBy: (run: Run, { opened }: Incident) =>
     `This began ${formatMinutes(opened.at - (run.endedAt ?? 0))} after the ${runNoun(run)} (run ${run.id}).`,
-  pastProblems: (titles: readonly string[]) =>
-    titles.length === 1 ? `Problem: ${titles.join()}` : `Problems: ${titles.map(toSentence).join(' ')}`,
+  pastProblems: (titles: readonly string[]) => `What was wrong: ${titles.map(toSentence).join(' ')}`,
   footnote: ({ id, severity, lead, state }: Incident, run: string | null, openedAt: string) =>
     `${run === null ? '' : `Run ${run} · `}Incident ${id} · severity ${severity} · opened ${openedAt}${formatLead(lead, state)}`,
   none: (severity: string | null) => `No ${severity === null ? '' : `${severity} `}incidents have been recorded.`,

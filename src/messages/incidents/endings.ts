@@ -1,6 +1,7 @@
 /** What monitoring says when an incident's problems end: some of them, all but its instances, or all. */
 import type { InstanceImpact } from '../../domain/cluster/impact.ts';
 import { groupBy } from '../../domain/common/group-by.ts';
+import type { Incident } from '../../domain/incident/incident.ts';
 import type { ProblemRow } from '../../domain/incident/problem-rows.ts';
 import type { WatchNotification } from '../../domain/watch/notifications.ts';
 import { inflect, joinSentences, listAll, listTruncated, plural, toSentence } from '../../text/grammar.ts';
@@ -24,6 +25,12 @@ export function formatAlertResolved(
   if (rest === null)
     return joinSentences('The cluster is healthy again, as two probes have confirmed.', formatRepair(rows));
   return joinSentences('The outage is over.', formatRepair(ended), rest);
+}
+
+export function formatRecurrence({ reopens }: Incident): string | null {
+  return reopens === 0
+    ? null
+    : `This has happened ${reopens === 1 ? 'twice' : `${reopens + 1} times`}, so it may return.`;
 }
 
 const MAX_REMAINING = 3;

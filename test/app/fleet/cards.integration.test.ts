@@ -80,7 +80,7 @@ test('the list, the card, the webhook and the report give an incident one title'
 
   const [incident] = await team.listIncidents();
   expect(incident).toMatchObject({ state: 'resolved', title: 'm2 is down' });
-  expect(card.text).toContain('Problems: m2 is down. m3 is cut off from m1 and m2.');
+  expect(card.text).toContain('What was wrong: m2 is down. m3 is cut off from m1 and m2.');
   expect(team.events.at(-1).text).toContain('m2 is down');
   expect(await team.readReport(incident)).toMatch(/^# prod: m2 is down/);
 });

@@ -107,7 +107,7 @@ test('instances that die behind an accepted outage end the acceptance and call p
   await team.watch(40);
   for (const instance of prod.member('m3').instances) setInstanceState(prod, instance.name, 'killed');
   expect(listCalls(await team.watch())).toHaveLength(1);
-  expect((await team.type('Dan', 'status'))[0]).toMatchObject(saying(/db3 and web3 are down/, { tone: 'warning' }));
+  expect((await team.type('Dan', 'status'))[0]).toMatchObject(saying(/db3 and web3 are down/, { tone: 'danger' }));
 });
 
 test("a person's title replaces that of the worst problem, also after the resolution", async () => {

@@ -80,3 +80,18 @@ test.each([
 
   expect(rows.some(({ kind }) => kind === 'quorum-lost')).toBe(hasRow);
 });
+
+test.each([
+  ['daemon-down@m3', false],
+  ['pool-unavailable@m3', true],
+  ['stale-counter@m3', true],
+])('whether a short %s that follows another problem has a row: %s', (key, hasRow) => {
+  const problems = [aProblem('member-unreachable@m3', 0, 1), aProblem(key, 1, 1.5)];
+  const rows = listProblemRows({ ...EMPTY_INCIDENT_RECORD, problems }, [], 20 * MINUTE_MS);
+  expect(rows.some(({ title }) => title === key)).toBe(hasRow);
+});
+
+test('two short cuts of one member are two rows', () => {
+  const problems = [aProblem('peer-unreachable@m2', 0, 0.2), aProblem('peer-unreachable@m2', 0.6, 0.8)];
+  expect(listProblemRows({ ...EMPTY_INCIDENT_RECORD, problems }, [], 20 * MINUTE_MS)).toHaveLength(2);
+});

@@ -28,7 +28,7 @@ const CLAIMS: readonly [RegExp, (member: MemberTruths[number]) => boolean][] = [
   [new RegExp(`(?:LXD|Incus) is not ready on ${NAMES}`), ({ serves }) => !serves],
   [new RegExp(`${NAMES} (?:is|are) down`), ({ isSilent }) => isSilent],
   [new RegExp(`${NAMES} (?:is|are) not responding`), (member) => !member.hasSsh],
-  [new RegExp(`${NAMES} (?:has|have) no (?:quorum|database)`), ({ isRunning }) => isRunning],
+  [new RegExp(`${NAMES} (?:has no quorum|have no quorum|cannot reach the database)`), ({ isRunning }) => isRunning],
 ];
 
 /** `members` are the configured ones that are still in the cluster. Returns what is wrong, or null. */

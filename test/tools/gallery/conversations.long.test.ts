@@ -201,13 +201,14 @@ describe.skipIf(process.platform !== 'linux')('an incident in chat', () => {
       expect(rows).toEqual([
         ['m2 is down', false],
         [expect.stringMatching(/is full on m3/), false],
-        [expect.stringMatching(/has no quorum/), true],
         [expect.stringMatching(/m1/), true],
       ]);
     });
 
-    test('a lost quorum is a critical incident that keeps its title, and its thread has the pause', () => {
-      expect(readThread(LOST_QUORUM, platform).card.text).toMatch(/has no quorum.*critical/s);
+    test('a lost quorum is a critical incident that is named after its cause, and its thread has the pause', () => {
+      expect(readThread(LOST_QUORUM, platform).card.text).toMatch(
+        /What was wrong: m2 and m3 are unreachable.*lost its quorum.*critical/s,
+      );
       expect(formatTranscript(readThread(LOST_QUORUM, platform).replies)).not.toContain('reopened');
       expect(formatTranscript(readThread(LOST_QUORUM, platform).replies)).toContain('paused');
     });

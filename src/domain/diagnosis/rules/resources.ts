@@ -31,7 +31,7 @@ function checkWarnings(context: DiagnosisContext): readonly Finding[] {
   return REPORTED_WARNINGS.flatMap((type) => {
     const raised = context.reached.flatMap((node) =>
       (node.facts.warnings ?? [])
-        .filter((warning) => warning.type === type && !warning.isAcknowledged && !hasStartedSince(node, warning))
+        .filter((warning) => warning.type === type && !warning.isAcknowledged && !hasStartedSince(context, warning))
         .map((warning) => ({ node, warning })),
     );
     const newestFirst = raised.toSorted((a, b) => (b.warning.lastSeenAt ?? 0) - (a.warning.lastSeenAt ?? 0));
@@ -79,10 +79,14 @@ function findInstance(
     : { member, name: toSingleLine(toProcessName({ project: project ?? 'default', name: entity })) };
 }
 
-/** LXD keeps the warning about a failed autostart after the instance was started manually. */
-function hasStartedSince({ facts }: ReachableMember, { type, entity, project }: LxdWarning): boolean {
-  const isRunning = facts.instances?.running.some(({ name }) => name === entity || name === `${project}_${entity}`);
-  return type === 'autostart-failed' && isRunning === true;
+/**
+ * LXD keeps the warning about a failed autostart after the instance was started. LXD 5.0 can also raise it for an
+ * instance that runs on another member.
+ */
+function hasStartedSince({ reached }: DiagnosisContext, { type, entity, project }: LxdWarning): boolean {
+  const running = reached.flatMap(({ facts }) => facts.instances?.running ?? []);
+  const isRunning = running.some(({ name }) => name === entity || name === `${project}_${entity}`);
+  return type === 'autostart-failed' && isRunning;
 }
 
 export const RESOURCES_SOURCES: SourceTable<ResourcesParams> = {

@@ -549,6 +549,16 @@ testFaults("pools, networks and LXD's warnings", [
     /0 inodes free/,
   ],
   ['a failed autostart', onM2(warning({})), ['warning lxd-warning m2'], /could not start web1 on m2/],
+  [
+    'a failed autostart of an instance that runs on another member',
+    {
+      members: threeMemberSpecs(
+        {},
+        { m1: { facts: { instances: { running: [{ pid: 6, name: 'web1' }] } } }, m2: warning({}) },
+      ),
+    },
+    HEALTHY,
+  ],
   ['a failed autostart of an instance that runs now', onM2(warning({ entity: 'db1' })), HEALTHY],
   ['an acknowledged warning', onM2(warning({ isAcknowledged: true })), HEALTHY],
   ["a warning about the host's features", onM2(warning({ type: 'other' })), HEALTHY],
