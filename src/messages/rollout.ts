@@ -34,7 +34,7 @@ function formatObstacle(cluster: string, obstacle: RolloutObstacle): string {
 
 const WAYS_OUT: Readonly<Partial<Record<RolloutObstacle['of'], string>>> = {
   'upgrade-failed': 'If the release was not the cause, plan this upgrade without --at.',
-  'incident-since': 'If the release was not the cause, plan this upgrade anew once the incident is resolved.',
+  'incident-since': 'If the release was not the cause, plan this upgrade again once the incident is resolved.',
   problem: 'If the release is not the cause, repair the problem or accept its warning.',
 };
 

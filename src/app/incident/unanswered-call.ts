@@ -14,7 +14,7 @@ import type { Store } from '../../ports/store.ts';
 const CALL_KINDS = ['incident-opened', 'incident-reopened', 'incident-worsened', 'watch-said'] as const;
 const DECISION_KINDS = ['approval-asked', 'approval-given', 'run-resumed'] as const;
 
-/** Returns the incident's last call, unless somebody has answered it. */
+/** Returns the incident's last call, unless a user has answered it. */
 export async function findUnansweredCall(store: Store, incident: Incident): Promise<TimelineEntry | null> {
   // Every call makes an acknowledged incident `open` again.
   if (incident.state !== 'open') return null;

@@ -19,6 +19,7 @@ export function findNextAction(cluster: ClusterName, triage: Triage, run: Run | 
     const later = step.action === 'reach-host' ? [formatStepTitle(step, pkg)] : [];
     return { title: INCIDENT_CARD.followRun(run), command: `runs ${run.id}`, later };
   }
+  if (step.action === 'wait') return { title: formatStepTitle(step, pkg), command: `status ${cluster}` };
   // The title of a recovery would only repeat the label of its button.
   const title = step.action === 'recover' && step.text !== '' ? step.text : formatBriefStep(step, pkg);
   return { title, command, later: listLaterStepTitles(triage.remediation, pkg), hasCommands: hasShellCommands(step) };

@@ -134,10 +134,10 @@ async function loadRunCardActions(
 
 const READING_COMMANDS = /^(?:doctor|explain|logs|runs|status)\b/;
 
-/** A command that only checks again does not help with the step, so the card does not point to it. */
+/** `doctor` and `logs` do not take the step, so the card does not point to them. */
 function describeButton({ command, hasCommands }: NonNullable<StoredRecord['next']>): StepButton | undefined {
   const label = getCommandLabel(command);
-  if (!READING_COMMANDS.test(command) || command.startsWith('runs ')) return { label, showsCommands: false };
+  if (!READING_COMMANDS.test(command) || /^(?:runs|status) /.test(command)) return { label, showsCommands: false };
   return hasCommands === true && command.startsWith('explain ') ? { label, showsCommands: true } : undefined;
 }
 

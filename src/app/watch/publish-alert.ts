@@ -84,7 +84,7 @@ function findRelapse(
   return hasCalled && before.state === 'acknowledged' && severity !== 'minor' ? 'unacknowledged' : null;
 }
 
-/** Call this before mentioning people about the cluster's incident, so that reminders follow unless somebody answers. */
+/** Call this before mentioning people about the cluster's incident, so that reminders follow unless a user answers. */
 export async function requireNewAcknowledgment({ store, clock }: WatchDeps, cluster: ClusterName): Promise<void> {
   const incident = await store.findOpenIncident(cluster);
   if (incident === null || incident.state === 'open') return;

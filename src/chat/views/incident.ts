@@ -159,7 +159,8 @@ function nowBlocks(view: IncidentView): readonly Block[] {
 
 function formatIdleAdvice({ incident, owned, problems, impact }: IncidentView): string {
   if (owned.isLeftToUsers || owned.problems.length === 0) return INCIDENT_CARD.resolveYourself();
-  if (problems.length > 0 || (impact !== null && impact.down.count > 0)) return INCIDENT_CARD.checkStatus();
+  const isAffected = impact === null || impact.down.count + impact.unknown.count > 0;
+  if (!hasNoProblemLeft(owned) || problems.length > 0 || isAffected) return INCIDENT_CARD.checkStatus();
   if (countOccurrences(owned) >= FLAPPING_STARTS) return INCIDENT_CARD.flapping();
   // The cluster of any other incident may not be monitored.
   return incident.origin === 'watch' ? INCIDENT_CARD.awaitConfirmation() : INCIDENT_CARD.resolveRecovered();

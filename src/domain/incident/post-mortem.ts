@@ -46,7 +46,7 @@ export function findStart(subject: ReportSubject, { opened }: Incident): number 
   return Math.min(opened.at, subject.problems[0]?.from ?? findFirstFault(subject, opened.at)?.happenedAt ?? Infinity);
 }
 
-/** Lists the runs that were under way when the incident's first problem began. They were not meant to repair it. */
+/** Lists the runs that were in progress when the incident's first problem began. They were not meant to repair it. */
 export function listEarlierRuns(subject: ReportSubject, incident: Incident): readonly Run[] {
   if (subject.problems.length === 0) return [];
   const start = findStart(subject, incident);

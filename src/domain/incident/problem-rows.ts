@@ -88,8 +88,9 @@ const SYMPTOM_MARGIN_MS = 2 * MINUTE_MS;
 function isExplained(symptom: OwnedProblem, problems: readonly OwnedProblem[]): boolean {
   if (!getProblemTraits(symptom.kind).isSymptom) return false;
   const toCandidate = ({ kind, member, wasAlert }: OwnedProblem): Candidate => ({ kind, member, isAlert: wasAlert });
+  const until = (symptom.end?.at ?? Infinity) + SYMPTOM_MARGIN_MS;
   const causes = problems
-    .filter(({ end }) => (end?.at ?? Infinity) + SYMPTOM_MARGIN_MS >= symptom.from)
+    .filter(({ from, end }) => from <= until && (end?.at ?? Infinity) + SYMPTOM_MARGIN_MS >= symptom.from)
     .filter((cause) => explains(toCandidate(cause), toCandidate(symptom)))
     .toSorted((a, b) => a.from - b.from);
   let explainedUntil = symptom.from;

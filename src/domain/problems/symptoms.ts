@@ -5,8 +5,8 @@
 import type { ProblemKind } from '../diagnosis/problem-sources.ts';
 import type { Diagnosis } from '../diagnosis/types.ts';
 import type { CheckId } from '../finding/check-ids.ts';
-import { getFindingTraits, getProblemTraits } from '../finding/finding-kinds.ts';
-import { type Finding, isUnverified } from '../finding/finding.ts';
+import { getFindingTraits, getProblemTraits, isFindingKind } from '../finding/finding-kinds.ts';
+import type { Finding } from '../finding/finding.ts';
 import { isLossOfSight, listSightings } from './sightings.ts';
 
 export interface Candidate {
@@ -52,7 +52,9 @@ export function withoutSymptoms<Problem extends Candidate>(
   const seen = alerts.filter(({ lastSeenAt }) => lastSeenAt == null);
   // What is out of sight may be over, so it explains nothing that the last probe has shown.
   return problems.filter(
-    (problem) => !(problem.lastSeenAt == null ? seen : alerts).some((cause) => explains(cause, problem)),
+    (problem) =>
+      !getProblemTraits(problem.kind).isSymptom ||
+      !(problem.lastSeenAt == null ? seen : alerts).some((cause) => explains(cause, problem)),
   );
 }
 
@@ -64,12 +66,22 @@ function listAlertedMembers(problems: readonly Candidate[]): readonly string[] {
   return current.flatMap(({ kind, member }) => (isLossOfSight(kind) ? [] : (member ?? [])));
 }
 
-/** Leaves out the problems that are out of sight on a member whose current alert is known, and stands for them. */
+/** The problems of these checks are states of a member's daemon, of which the newest one counts. */
+const CHECKS_OF_STATES: ReadonlySet<CheckId | null> = new Set(['snap', 'daemon', 'versions']);
+
+function isSuperseded(kind: string, member: string | null, alerted: readonly string[]): boolean {
+  return (
+    isFindingKind(kind) &&
+    CHECKS_OF_STATES.has(getFindingTraits(kind).check) &&
+    member !== null &&
+    alerted.includes(member)
+  );
+}
+
+/** Leaves out a daemon's earlier states that are out of sight, if its member has a current alert. */
 export function withoutSuperseded<Problem extends Candidate>(problems: readonly Problem[]): readonly Problem[] {
   const alerted = listAlertedMembers(problems);
-  return problems.filter(
-    ({ member, lastSeenAt }) => lastSeenAt == null || member === null || !alerted.includes(member),
-  );
+  return problems.filter(({ kind, member, lastSeenAt }) => lastSeenAt == null || !isSuperseded(kind, member, alerted));
 }
 
 /** Whether the open problems explain all that an alert or a warning is about. */
@@ -87,9 +99,10 @@ export function listCauseFindings(diagnosis: Diagnosis): readonly Finding[] {
   const withProblems = new Set(sightings.map(({ finding }) => finding));
   const causes = new Set(withoutSymptoms(sightings).map(({ finding }) => finding));
   const alerted = listAlertedMembers(sightings);
-  const isSuperseded = (finding: Finding): boolean =>
-    isUnverified(finding) && finding.members.length > 0 && finding.members.every((member) => alerted.includes(member));
-  return diagnosis.findings.filter(
-    (finding) => causes.has(finding) || !(withProblems.has(finding) || isSuperseded(finding)),
-  );
+  const kept = (diagnosis.unverified ?? []).filter(({ kind, member }) => !isSuperseded(kind, member, alerted));
+  return diagnosis.findings.filter((finding) => {
+    const { kind, says } = finding;
+    if (kind === 'source-unreadable' && says.of === 'problem') return kept.some(({ title }) => title === says.title);
+    return causes.has(finding) || !withProblems.has(finding);
+  });
 }

@@ -36,12 +36,13 @@ export function findHeadline(diagnosis: Diagnosis): Headline | undefined {
   const causes = listCauseFindings(diagnosis).filter((finding) => getUrgency(finding) !== 'info');
   const [worst] = causes;
   if (worst === undefined) return undefined;
-  const states = listMemberStates(diagnosis).filter(({ member }) => !listStaleEntries(diagnosis).includes(member));
+  const removed = listStaleEntries(diagnosis);
+  const states = listMemberStates(diagnosis).filter(({ member }) => !removed.includes(member));
   const excused = diagnosis.findings.flatMap(({ isAccepted, members }) => (isAccepted === true ? members : []));
   const named = causes.flatMap(listExplainedMembers);
   const out = states.filter((one) => !isServing(one) && (named.includes(one.member) || !excused.includes(one.member)));
-  // Nothing may distract from a split cluster, or from an instance that runs twice.
-  if (worst.kind === 'dead-member-running' || worst.kind === 'recovery-unfinished')
+  // A second cluster comes before any outage.
+  if (worst.kind === 'dead-member-running' || worst.kind === 'recovery-unfinished' || out.length === 0)
     return { text: formatFindingName(worst, pkg), isApiDown: false };
   const covers = causes
     .filter(repeatsMemberState)

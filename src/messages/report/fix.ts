@@ -102,7 +102,7 @@ function formatRun(run: Run, context: Context): string {
   const startedAt = run.startedAt ?? run.createdAt;
   const fixed = problems.filter(({ last }) => last.run === run);
   const credit = fixed.length === 0 ? '' : ` That fixed ${referTo(fixed, context)}.`;
-  // "What happened" says who began a run that was already under way.
+  // "What happened" says who began a run that was already in progress.
   if (listEarlierRuns(subject, context.incident).includes(run)) {
     const time = run.endedAt === null ? '' : ` at ${formatTime(run.endedAt)}`;
     const outcome = run.state === 'succeeded' ? 'was completed' : UNFINISHED_RUNS[run.state]?.[2];

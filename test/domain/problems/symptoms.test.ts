@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { EMPTY_INCIDENT_RECORD } from '../../../src/domain/incident/incident-record.ts';
 import { listProblemRows } from '../../../src/domain/incident/problem-rows.ts';
-import { explains, withoutSymptoms } from '../../../src/domain/problems/symptoms.ts';
+import { explains, withoutSuperseded, withoutSymptoms } from '../../../src/domain/problems/symptoms.ts';
 import { MINUTE_MS } from '../../../src/domain/time/units.ts';
 
 function parse(key: string, isAlert = true) {
@@ -39,6 +39,16 @@ test('a cut that one probe saw does not stand for the lost quorum that hid it', 
   const end = { at: 2 * MINUTE_MS, lastSeenAt: 0, reason: 'cleared' };
   const problems = [{ ...aProblem('peer-unreachable@m2', 0, 2), end }, aProblem('quorum-lost', 0, 1)];
   expect(listProblemRows({ ...EMPTY_INCIDENT_RECORD, problems }, [], 20 * MINUTE_MS)).toHaveLength(2);
+});
+
+test.each([
+  ['crash-loop-other-cause@m3', 'daemon-down@m3', false],
+  ['crash-loop-other-cause@m3', 'daemon-down@m2', true],
+  ['crash-loop-other-cause@m3', 'member-unreachable@m3', true],
+  ['pool-unavailable@m3', 'daemon-down@m3', true],
+])('whether an unseen %s is shown beside %s: %s', (unseen, seen, isShown) => {
+  const earlier = { ...parse(unseen), lastSeenAt: 1 };
+  expect(withoutSuperseded([parse(seen), earlier]).includes(earlier)).toBe(isShown);
 });
 
 function aProblem(key: string, fromMin: number, toMin: number) {
