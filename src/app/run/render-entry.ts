@@ -137,7 +137,7 @@ async function loadMentions(deps: RenderDeps, entry: TimelineEntry, run: Run | u
     return loadIncidentMentions(deps, (await findOngoingOutage(deps.store, entry.cluster))?.lead ?? entry.cluster);
   if (entry.kind === 'incident-worsened' || entry.kind === 'incident-reopened')
     return loadIncidentMentions(deps, entry.cluster);
-  if (entry.says?.some((event) => 'mentions' in event || 'change' in event) === true)
+  if (entry.says?.some((event) => 'mentions' in event || (event.code === 'trouble' && 'change' in event)) === true)
     return loadIncidentMentions(deps, entry.cluster);
   const [payload] = entry.says ?? [];
   if (payload?.code === 'start-blocked') return payload.notifies ? getRequesterMentions(cluster, run) : [];
