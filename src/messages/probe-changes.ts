@@ -6,7 +6,9 @@ import type { MemberState } from '../domain/cluster/member-state.ts';
 import { listTruncated, formatReported } from '../text/grammar.ts';
 import { getProblemTraits } from '../domain/finding/finding-kinds.ts';
 import type { ProblemId } from '../domain/observation/known-problems.ts';
+import { compareVersions, parseReleaseVersion } from '../domain/observation/release.ts';
 import type { EndedProblem } from '../domain/problems/advance.ts';
+import type { TimelineEntry } from '../domain/timeline/timeline.ts';
 
 const MEMBER_STATE_MESSAGES: Readonly<Record<MemberState, string>> = {
   serving: 'is online',
@@ -31,7 +33,17 @@ interface InstalledRevision {
 }
 
 export function formatRevisionChange(member: string, from: InstalledRevision, to: InstalledRevision): string {
-  return `${member} changed from ${formatInstalledRevision(from)} to ${formatInstalledRevision(to)}.`;
+  const [before, after] = [parseReleaseVersion(from.version ?? ''), parseReleaseVersion(to.version ?? '')];
+  if (before === null || after === null || before === after)
+    return `${member} changed from ${formatInstalledRevision(from)} to ${formatInstalledRevision(to)}.`;
+  const verb = compareVersions(after, before) > 0 ? 'upgraded' : 'downgraded';
+  return `${member} was ${verb} from ${before} (revision ${from.revision}) to ${after} (revision ${to.revision}).`;
+}
+
+/** Words an entry of `formatRevisionChange` for all the members that have had the same change, without its period. */
+export function formatSharedRevisionChange(members: readonly string[], { member, text }: TimelineEntry): string {
+  const change = text.slice(member?.length).replace(/\.$/, '');
+  return listTruncated(members) + (members.length > 1 ? change.replace(/^ was /, ' were ') : change);
 }
 
 function formatInstalledRevision({ revision, version }: InstalledRevision): string {

@@ -43,7 +43,7 @@ const STEP_TITLES: Readonly<Record<RemediationAction, (on: string, names: string
   'start-daemon': (on, _, pkg) => `Start ${pkg.product}${on}`,
   'reload-daemon': (on, _, pkg) => `Restart ${pkg.product}${on}`,
   'restart-daemon': (on, _, pkg) => `Restart ${pkg.product}${on}`,
-  'resume-daemon': (on, _, pkg) => `Resume or replace the frozen ${pkg.product} process${on}`,
+  'resume-daemon': (on, _, pkg) => `Get ${pkg.product}${on} running again`,
   'edit-configuration': () => 'Check the members in clusters.yaml',
   'fix-membership': () => "Correct the cluster's member list",
   'retire-member': (on, _, pkg) => `Stop ${pkg.product} and its instances${on}, then delete or rejoin the member`,
@@ -156,12 +156,15 @@ export function groupCommands(commands: readonly MemberCommand[], pkg: Packaging
 
 type RenderCommand = (line: string) => RichText;
 
+/** `brief` is for a reply that is read on a phone. Only `full` never leaves the shell commands to `explain`. */
+type AdviceLength = 'brief' | 'short' | 'full';
+
 /** Formats a step as running text that ends with its Lockstep command. The steps by hand are left out if Lockstep does it. */
 export function formatAdvice(
   advice: Advice | null,
   pkg: Packaging,
   render: RenderCommand = unprefixedCommand,
-  length: 'short' | 'full' = 'short',
+  length: AdviceLength = 'short',
 ): RichText {
   if (advice === null) return 'Nothing to do';
   if (advice.lockstep.role === 'performs') return withLockstepCommand(formatLead(advice, pkg), advice, render);
@@ -172,9 +175,10 @@ export function formatAdvice(
   const lines = parts.flatMap((part) => groupCommands(part.commands, pkg)).flatMap((group) => group.lines);
   const fits =
     isShort(advice, choices, pkg) &&
-    inline.join().length <= MAX_INLINE_LENGTH &&
+    inline.join().length <= (length === 'brief' ? MAX_BRIEF_LENGTH : MAX_INLINE_LENGTH) &&
     !lines.some((line) => MARKUP.test(line));
-  const sentences = length === 'full' || fits ? inline : [lead, REMEDIATION_CARD.seeExplain()];
+  const sentences =
+    length === 'full' || fits || inline.join() === lead ? inline : [lead, REMEDIATION_CARD.seeExplain()];
   return withLockstepCommand(sentences.filter(Boolean).join('. '), advice, render);
 }
 
@@ -184,6 +188,8 @@ const MAX_INLINE_LINES = 4;
 const MAX_INLINE_PARTS = 2;
 /** Room for one fence. With two, the text would exceed a paragraph in Slack and be cut inside a command. */
 const MAX_INLINE_LENGTH = 2400;
+/** About five lines on a phone. */
+const MAX_BRIEF_LENGTH = 200;
 
 /** Whether the step's commands and these choices fit a summary. Showing only some of them would be unsafe. */
 export function isShort({ commands, byHand = [] }: Advice, choices: readonly ManualStep[], pkg: Packaging): boolean {

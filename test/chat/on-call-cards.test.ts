@@ -12,7 +12,7 @@ async function reply(stage, line: string, kind: string): Promise<Message> {
 
 test.each([
   ['majority-dead', /m2 and m3 are not responding, and m1 has no quorum/],
-  ['daemon-hung', /frozen on m3/],
+  ['daemon-hung', /hung on m3/],
   ['member-stopped', /stopped on m3/],
 ])('the headline of %s matches %s', async (scenario, headline) => {
   const { summary } = await reply(openScenario('slack', scenario), 'status prod', 'status');

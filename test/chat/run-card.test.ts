@@ -46,7 +46,7 @@ test('a host that is not back is the heading, above what is left and what to do'
   expect(listLines(samples.find(({ id }) => id === 'reboot-paused').rendered.message)).toEqual([
     'prod: rolling reboot paused, because m2 has not come back after 20 min',
     'm2 is still evacuated.',
-    "Now: check m2's console, then press Retry step. It will not reboot m2 again.",
+    "Now: Check m2's console, then press Retry step. It will not reboot m2 again.",
   ]);
   const paused = samples.filter(({ id }) => id.endsWith('-paused'));
   expect(paused.length).toBeGreaterThan(10);
@@ -75,7 +75,7 @@ test.each<[string, StepNote, readonly RunEvent[], string]>([
   const card = render(pause(note, ...later));
   const named = card.actions
     .map(({ label }) => label)
-    .filter((label) => listLines(card).at(-1).includes(`press ${label}`));
+    .filter((label) => new RegExp(`[Pp]ress ${label}`).test(listLines(card).at(-1)));
   expect(named).toEqual([button]);
 });
 

@@ -8,7 +8,7 @@ const aRecovery = (state = 'succeeded') => ({
   plan: { strategy: 'patch-in-place' },
 });
 const aRow = (title: string, run: unknown, reason = 'cleared') => ({ title, members: [], run, end: { reason } });
-const format = (rows, remaining = []) => formatAlertResolved({ remaining, accepted: [] }, rows);
+const format = (rows, remaining = []) => formatAlertResolved({ remaining, accepted: [], evacuated: [] }, rows);
 
 test('a run is named once, however many problems it fixed', () => {
   const run = aRecovery();

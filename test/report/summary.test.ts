@@ -206,6 +206,14 @@ describe('the summary', () => {
     expect(sections['Fix']).toContain('The problem is not fixed yet.');
   });
 
+  test('says that no repair was recorded, unless somebody has written a note', () => {
+    const events: Event[] = [[4, FAULT], OPENED, [9, { ...FAULT, kind: 'finding-cleared' }]];
+    const ended = { mitigated: null, summary: null, resolved: { at: atMinute(10), by: 'lockstep' } };
+    expect(readSentences(events, ended)['Fix']).toMatch(/^- The problem ended at 01:21\.\n- No repair was recorded\./);
+    const note: Event = [8, { kind: 'note', actor: CAROL, text: 'Replaced the switch' }];
+    expect(readSentences([...events, note], ended)['Fix']).not.toContain('No repair');
+  });
+
   test('tells a problem that returns once', () => {
     const flaps = [4, 10, 20].flatMap((minute): Event[] => [
       [minute, FAULT],
@@ -237,7 +245,7 @@ describe('the summary', () => {
       OPENED,
     ];
     expect(readSentences([...events, [9, aState('m1', 'serving', 8)]])['Impact']).toContain(
-      'm1 was running but unable to serve requests for about 5 min. No probe found the cluster API down.',
+      'm1 was running but unable to serve requests for about 5 min. Monitoring saw no outage of the cluster API.',
     );
     for (const format of ['md', 'html'] as const) {
       const report = renderReport(anIncident(events, UNRESOLVED), format);

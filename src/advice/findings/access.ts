@@ -223,17 +223,31 @@ function formatAnsweringHosts(
   };
 }
 
-function draftReach({ members, names, product, says }: Subject<'member-unreachable'>): StepDraft {
+function draftReach(
+  { members, names, product, says }: Subject<'member-unreachable'>,
+  context: PlannerContext,
+): StepDraft {
   const { heard, down = [], answering } = says;
   const part = members.every((member) => down.includes(member)) ? 'power' : 'host';
   const atConsole =
     answering?.isStopping === true
       ? `On the console of ${names}, see what the shutdown waits for, and reset the host if that is ${product}`
       : `Look at the console of ${names}, and restart the host if it does not respond there`;
-  const text = answering?.members.length === members.length ? atConsole : `Check the ${part} and network of ${names}`;
+  const check = wereEvacuatedForWork(members, context)
+    ? `Ask whether someone is working on ${names}, which ${inflect(members.length, 'was', 'were')} evacuated, and if not, check the ${part} and network`
+    : `Check the ${part} and network of ${names}`;
+  const text = answering?.members.length === members.length ? atConsole : check;
   const lost = heard.find(({ member, isLost }) => isLost && answering?.members.includes(member) !== true);
   const operations = lost === undefined ? [] : [buildRequest('remove', [lost.member])];
   return { ...draftManual('reach-host', members, text), lockstep: THEN_DOCTOR, operations };
+}
+
+/** Automatic healing evacuates a host because it is down, so that does not count. */
+function wereEvacuatedForWork(members: readonly MemberName[], { input }: PlannerContext): boolean {
+  const evacuated = input.diagnosis.findings.flatMap((finding) =>
+    finding.kind === 'member-evacuated' ? finding.members.filter((one) => !finding.says.healed?.includes(one)) : [],
+  );
+  return members.every((member) => evacuated.includes(member));
 }
 
 function draftAccess(members: readonly MemberName[], text: string, commands: readonly MemberCommand[] = []): StepDraft {

@@ -16,7 +16,7 @@ export const HANGS_ADVICE: AdviceTable<keyof HangsParams> = {
       const impact = `All ${pkg.product} commands on ${names} hang, but instances keep running.`;
       if (of === 'suspended') {
         return {
-          name: `${pkg.product} is frozen on ${names}`,
+          name: `${pkg.product} is hung on ${names}`,
           details: 'its process is suspended',
           cause: joinSentences(`A signal or a debugger has stopped process ${pid}.`, silence, impact),
         };

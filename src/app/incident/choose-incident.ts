@@ -125,7 +125,7 @@ export async function chooseIncidentWithText(
   const scoped = chooseAmong(ctx, all.filter(scope.includes), { ...selector, of: scope.name });
   if (selector.command === 'incident lead' || scope.rest === null) return withText(scoped, scope.rest);
   const quoted = /^["“](.+)["”]$/s.exec(scope.rest)?.[1];
-  if (selector.command === 'incident title' && (scope.isLabel || quoted !== undefined))
+  if (quoted !== undefined || (selector.command === 'incident title' && scope.isLabel))
     return withText(scoped, quoted ?? scope.rest);
   // In the thread of another cluster, `incident resolve lab was the cause` does not select the incident of lab.
   const leavesThread = scoped.ok && ctx.place.kind === 'thread' && !includesCluster(ctx.place, scoped.value.cluster);

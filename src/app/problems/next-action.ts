@@ -15,12 +15,14 @@ export function findNextAction(cluster: ClusterName, triage: Triage, run: Run | 
   const [step] = triage.remediation;
   const [command] = commandsAfterStatus(cluster, triage);
   if (step === undefined || step.isOptional || command === undefined) return undefined;
-  if ((run?.state === 'paused' || run?.state === 'running') && !cannotWaitForRun(step)) {
+  const started = run?.state === 'paused' || run?.state === 'running' ? run : null;
+  if (started !== null && !cannotWaitForRun(step, started)) {
     const later = step.action === 'reach-host' ? [formatStepTitle(step, pkg)] : [];
-    return { title: INCIDENT_CARD.followRun(run), command: `runs ${run.id}`, later };
+    return { title: INCIDENT_CARD.followRun(started), command: `runs ${started.id}`, later };
   }
   if (step.action === 'wait') return { title: formatStepTitle(step, pkg), command: `status ${cluster}` };
   // The title of a recovery would only repeat the label of its button.
   const title = step.action === 'recover' && step.text !== '' ? step.text : formatBriefStep(step, pkg);
-  return { title, command, later: listLaterStepTitles(triage.remediation, pkg), hasCommands: hasShellCommands(step) };
+  const later = started === null ? listLaterStepTitles(triage.remediation, pkg) : [INCIDENT_CARD.followRun(started)];
+  return { title, command, later, hasCommands: hasShellCommands(step) };
 }

@@ -104,7 +104,9 @@ export function buildImpactEntries(
   if (canonicalJson(before) === canonicalJson(now)) return [];
   const hasNewAlert = record.problems.some(({ alertedAt }) => alertedAt === interval.at);
   const event = { code: 'impact', ...now, isWorse: isWorseImpact(before, now) } as const;
-  const says = [hasNewAlert ? ({ ...event, isImplied: true } as const) : event];
+  // Instances that keep running are no news by themselves. The alert for their member names them.
+  const isMinor = event.isWorse && !isWorseImpact({ ...before, unmanaged: now.unmanaged }, now);
+  const says = [hasNewAlert || isMinor ? ({ ...event, isImplied: true } as const) : event];
   const entry = buildOwnEntry(interval.cluster, 'note', interval.at, formatImpactChange(now));
   return [{ ...entry, ...sinceField(interval), says }];
 }

@@ -94,7 +94,8 @@ async function publishWarnings(
     const payload: WatchEvent = {
       ...(isNote(warning) ? { code } : buildPayload(code, warning)),
       since,
-      ...(warning.severity === 'info' ? { isInformational: true } : buildWarningCard(cluster, warning, stored, pkg)),
+      ...(warning.severity === 'info' && { isInformational: true }),
+      ...(code === 'warning' && !isNote(warning) && buildWarningCard(cluster, warning, stored, pkg)),
       ...(brief && { brief }),
       ...(isExplainedAlert(warning, problems) && { isImplied: true }),
       ...(acceptable.length > 0 && {

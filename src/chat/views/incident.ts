@@ -12,7 +12,7 @@ import { groupBy } from '../../domain/common/group-by.ts';
 import { hasUserTitle, type Incident, type Attribution } from '../../domain/incident/incident.ts';
 import { isPending, type Run } from '../../domain/run/run.ts';
 import { joinSentences, toSentence, truncateSentences } from '../../text/grammar.ts';
-import { heading, message, nextCommand, note, table, text, type Part, strong } from '../build.ts';
+import { heading, message, nextCommand, note, table, text, type Part } from '../build.ts';
 import type { Action, Block, Message, Tone } from '../message.ts';
 import { clockTime, isoTime } from '../../text/time.ts';
 import type { Headline } from '../../messages/cards/headline.ts';
@@ -21,15 +21,12 @@ import { toProblemKey } from '../../domain/observation/known-problems.ts';
 import { FLAPPING_STARTS } from '../../domain/watch/notice-lifecycle.ts';
 import { approvalCardBlocks, getPlanTone, type PlanView } from './plan.ts';
 import { formatRunHeadline } from '../../messages/cards/run.ts';
+import { nowBlock } from './remediation.ts';
 import { progressBlocks, getRunTone } from './run.ts';
 import { formatIncidentsTitle, INCIDENT_CARD } from '../../messages/cards/incident.ts';
 import { SHARED_OUTAGE } from '../../messages/shared-outage.ts';
-import {
-  formatLaterSteps,
-  formatStepWithButton,
-  REMEDIATION_CARD,
-  type StepButton,
-} from '../../messages/remediation-steps.ts';
+import { formatLaterSteps, formatStepWithButton, type StepButton } from '../../messages/remediation-steps.ts';
+import { MINUTE_MS } from '../../domain/time/units.ts';
 import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
 import type { SharedOutage } from '../../domain/watch/shared-outage.ts';
 
@@ -131,7 +128,7 @@ function sharedOutageMessage(view: IncidentView, outage: SharedOutage): Message 
   const blocks = [
     heading(title),
     text(SHARED_OUTAGE.scope(outage)),
-    text(strong(REMEDIATION_CARD.now()), `${SHARED_OUTAGE.step(outage)}.`),
+    nowBlock(`${SHARED_OUTAGE.step(outage)}.`),
     ...footerBlocks(view),
   ];
   return message(title, getTone(view.incident), blocks, view.actions);
@@ -154,7 +151,7 @@ function nowBlocks(view: IncidentView): readonly Block[] {
     next === undefined
       ? formatIdleAdvice(view)
       : joinSentences(`${formatStepWithButton(next.title, next.button)}.`, formatLaterSteps(next.later ?? []));
-  return [text(strong(REMEDIATION_CARD.now()), advice)];
+  return [nowBlock(advice)];
 }
 
 function formatIdleAdvice({ incident, owned, problems, impact }: IncidentView): string {
@@ -220,18 +217,22 @@ function descriptionBlocks(view: IncidentView): readonly Block[] {
     incident.state === 'resolved'
       ? formatPastImpact(owned, view.runs)
       : impact && formatImpact(omitNamedInstances(impact, listed));
-  const title = hasUserTitle(incident) ? incident.title : formatPastProblems(view);
+  const titles = hasUserTitle(incident) ? [incident.title] : listPastProblems(view);
   return [
-    ...(isTitleNeeded ? [truncateSentences(title, MAX_TITLE_LENGTH)] : []),
+    ...(isTitleNeeded ? titles.map((title) => truncateSentences(title, MAX_TITLE_LENGTH)) : []),
     ...lines,
-    ...(incident.resolved === null || incident.mitigated === null ? [] : [INCIDENT_CARD.mitigation(incident)]),
+    ...(wasMitigatedEarlier(incident) ? [INCIDENT_CARD.mitigation(incident)] : []),
     ...(instances === null ? [] : [instances]),
   ].map((line) => text(line));
 }
 
+function wasMitigatedEarlier({ mitigated, resolved }: Incident): boolean {
+  return resolved !== null && mitigated !== null && resolved.at - mitigated.at >= MINUTE_MS;
+}
+
 const MAX_PAST_PROBLEMS = 3;
 
-function formatPastProblems({ incident, owned, now }: IncidentView): string {
+function listPastProblems({ incident, owned, now }: IncidentView): readonly string[] {
   const rows = listProblemRows(owned, [], now);
   const titles = [...new Set([incident.title, ...sortByHarm(rows, 1, now).map(({ title }) => title)])].slice(
     0,
@@ -239,7 +240,7 @@ function formatPastProblems({ incident, owned, now }: IncidentView): string {
   );
   const isQuorumOmitted =
     owned.problems.some(({ kind }) => kind === 'quorum-lost') && rows.every(({ kind }) => kind !== 'quorum-lost');
-  return joinSentences(INCIDENT_CARD.pastProblems(titles), isQuorumOmitted ? INCIDENT_CARD.lostQuorum() : null);
+  return INCIDENT_CARD.pastProblems([...titles, ...(isQuorumOmitted ? [INCIDENT_CARD.lostQuorum()] : [])]);
 }
 
 function listOutageLine(view: IncidentView): readonly string[] {

@@ -373,7 +373,7 @@ function approveCommandBlocks({ run, plan, windowOpensAt, approvers }: PlanView)
   if (run === null || (needsBreakGlass ? approvers.length === 0 : !needsConfirmation)) return [];
   return [
     text(
-      ...(hasDead ? [PLAN_CARD.typeNames()] : []),
+      hasDead ? PLAN_CARD.typeNames() : PLAN_CARD.typeCommand(),
       mono(`/lxd ${formatApproveCommand(run, plan, { needsBreakGlass })}`),
     ),
   ];

@@ -1,5 +1,5 @@
 /** The remediation list on cards and in JSON data. Status, explanation and refusal cards all show it through here. */
-import { lxdCommand, richTextToString, unprefixedCommand } from '../../domain/common/rich-text.ts';
+import { lxdCommand, type RichText, richTextToString, unprefixedCommand } from '../../domain/common/rich-text.ts';
 import {
   findPerformingCommand,
   listResolvedKinds,
@@ -78,6 +78,10 @@ export function remediationSummaryBlocks(steps: readonly RemediationStep[], pkg:
 export function laterStepsBlocks(steps: readonly RemediationStep[], pkg: Packaging): readonly Block[] {
   const later = formatLaterSteps(listLaterStepTitles(steps, pkg));
   return later === null ? [] : [text(later)];
+}
+
+export function nowBlock(advice: RichText): Block {
+  return text(strong(REMEDIATION_CARD.now()), ...richTextParts(advice));
 }
 
 function getLabel({ isOptional }: RemediationStep, isFirst: boolean): Part {

@@ -3,6 +3,7 @@
  */
 import { toDisplayName } from '../../domain/common/person.ts';
 import { assertNever } from '../../domain/common/assert-never.ts';
+import { capitalizeRichText } from '../../domain/common/rich-text.ts';
 import type { RunData, RunsData } from '../../json/data.ts';
 import { requiresBreakGlass, readProcedure } from '../../domain/plan/plan.ts';
 import { formatApproveCommand } from '../../messages/cards/plan.ts';
@@ -51,6 +52,7 @@ import {
 import type { Action, Block, Message, Tone } from '../message.ts';
 import { backupBlocks, listBackups } from './backups.ts';
 import { approvalCardBlocks, commandBlocks, type ListStepSql, type PlanView } from './plan.ts';
+import { nowBlock } from './remediation.ts';
 import { cardExplanationBlocks, fullExplanationBlocks } from './run-explanation.ts';
 import { formatExcludedFollowUp } from '../../procedures/shared/effect-messages.ts';
 import type { FollowUp } from '../../procedures/procedure.ts';
@@ -132,7 +134,7 @@ const MAX_EXPLANATION_LINES = 6;
 /** A run's own follow-up comes before any other advice. */
 function nowBlocks(run: Run): readonly Block[] {
   const advice = findFollowUp(run)?.text ?? formatRunNow(run);
-  return advice === null ? [] : [text(strong(RUN_CARD.now()), ...richTextParts(advice))];
+  return advice === null ? [] : [nowBlock(capitalizeRichText(advice))];
 }
 
 /** Shows where each member of a rolling reboot stands. Members at the same point share a row. */

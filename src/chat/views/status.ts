@@ -24,7 +24,7 @@ import { findHeadline, type Headline } from '../../messages/cards/headline.ts';
 import { listProblemLines, omitNamedInstances, type ProblemText } from '../../messages/cards/problem-lines.ts';
 import { listCauseFindings } from '../../domain/problems/symptoms.ts';
 import { checksData } from './checks.ts';
-import { remediationData, remediationSummaryBlocks } from './remediation.ts';
+import { nowBlock, remediationData, remediationSummaryBlocks } from './remediation.ts';
 import { memberRows } from './members.ts';
 import { formatProbeProgress, STATUS_CARD, type ProbeAttempt, formatUnchecked } from '../../messages/cards/status.ts';
 import type { ActiveRun } from '../../domain/plan/actions.ts';
@@ -215,8 +215,9 @@ export function adviceBlocks(
   if (run === null) return [...remediationSummaryBlocks(remediation, pkg), ...findings.flatMap(configurationFixBlocks)];
   // Once a run has started, advice may describe one of its intermediate states.
   const hasStarted = run.isPaused || run.waitsFor === undefined;
-  const steps = remediation.filter((step) => (hasStarted ? cannotWaitForRun(step) : !step.isOptional));
-  return [activeRunBlock(run), ...(steps[0]?.action === 'follow-run' ? [] : remediationSummaryBlocks(steps, pkg))];
+  const steps = remediation.filter((step) => (hasStarted ? cannotWaitForRun(step, run) : !step.isOptional));
+  const advice = steps[0]?.action === 'follow-run' ? [] : remediationSummaryBlocks(steps, pkg);
+  return run.isPaused && advice.length === 0 ? [nowBlock(formatActiveRun(run))] : [activeRunBlock(run), ...advice];
 }
 
 function activeRunBlock(run: ActiveRun): Block {

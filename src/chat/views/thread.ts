@@ -5,13 +5,14 @@ import type { Packaging } from '../../domain/observation/packaging.ts';
 import { getEntryPayloads } from '../../domain/run/legacy-timeline-text.ts';
 import type { Run } from '../../domain/run/run.ts';
 import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
-import { formatLaterSteps, REMEDIATION_CARD } from '../../messages/remediation-steps.ts';
+import { formatLaterSteps } from '../../messages/remediation-steps.ts';
 import { formatTimelineEntry } from '../../messages/runs/run.ts';
 import { formatAnnotations } from '../../messages/story/events.ts';
 import { formatDetected, formatEventLine } from '../../messages/story/lines.ts';
 import { truncateSentences } from '../../text/grammar.ts';
 import { code, heading, message, nextCommand, nextStepBlock, richTextParts, strong, text } from '../build.ts';
 import type { Action, Block, Message, Tone } from '../message.ts';
+import { nowBlock } from './remediation.ts';
 import { findFollowUp } from './run.ts';
 
 export interface EventView {
@@ -57,10 +58,6 @@ export function alertMessage({ entry, impact, actions }: EventView, pkg: Packagi
   return message(summary, isAlert || isOutage ? 'danger' : 'neutral', blocks, actions);
 }
 
-function nowBlock(advice: RichText): Block {
-  return text(strong(REMEDIATION_CARD.now()), ...richTextParts(advice));
-}
-
 function listLines(alert: WatchEvent | undefined, sentences: RichText): readonly RichText[] {
   if (alert === undefined) return [sentences];
   if (alert.brief === undefined) return [joinRichText([formatDetected(''), sentences])];
@@ -73,7 +70,7 @@ export function warningMessage({ entry, impact, actions }: EventView): Message |
   if (payload?.code !== 'warning' || payload.card === undefined) return null;
   const { headline, cause, step } = payload.card;
   const blocks = [heading(headline), text(cause), ...(impact === null ? [] : [text(impact)]), nowBlock(`${step}.`)];
-  return message(headline, 'warning', blocks, actions);
+  return message(headline, payload.isInformational ? 'info' : 'warning', blocks, actions);
 }
 
 function evidenceBlocks(evidence: string | null): readonly Block[] {

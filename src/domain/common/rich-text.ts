@@ -44,6 +44,12 @@ export function toSegments(content: RichText): readonly TextSegment[] {
   return typeof content === 'string' ? [content] : content;
 }
 
+/** A command at the start keeps its case. */
+export function capitalizeRichText(content: RichText): RichText {
+  const [first = '', ...rest] = toSegments(content);
+  return typeof first === 'string' ? [first.charAt(0).toUpperCase() + first.slice(1), ...rest] : content;
+}
+
 export function richTextToString(content: RichText): string {
   return toSegments(content)
     .map((segment) => (typeof segment === 'string' ? segment : `${segment.prefix}${segment.line}`))

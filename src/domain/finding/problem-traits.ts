@@ -46,3 +46,6 @@ export const RISK: ProblemTraits = { ...FAULT, isFault: false, mayFollowRelease:
 export const SUSPECT_RISK: ProblemTraits = { ...RISK, mayFollowRelease: true };
 export const DAEMON_FAULT: ProblemTraits = { ...FAULT, repairedBy: 'restart' };
 export const VERSION_FAULT: ProblemTraits = { ...FAULT, repairedBy: 'version-change' };
+
+/** The subject of a problem that is a symptom, because version skew has kept its daemon from starting. */
+export const FAILED_FOR_SKEW = 'version-skew';

@@ -3,7 +3,7 @@ import { groupBy } from '../common/group-by.ts';
 import type { CheckId } from '../finding/check-ids.ts';
 import { getFindingTraits, getProblemTraits } from '../finding/finding-kinds.ts';
 import { isOnlyLossOfSight } from '../problems/sightings.ts';
-import { type Candidate, explains } from '../problems/symptoms.ts';
+import { type Candidate, explains, isSymptom } from '../problems/symptoms.ts';
 import type { Run, StepRecord } from '../run/run.ts';
 import { getStepTraits } from '../run/step-traits.ts';
 import { getStepKind } from '../run/steps.ts';
@@ -76,7 +76,7 @@ export function listProblemRows(
   const affected = new Set(merged.flatMap(({ kind, members }) => members.map((member) => `${kind} ${member}`)));
   const namesOthers = ({ kind, title, members }: ProblemRow): boolean =>
     title.split(/[\s,:()]+/).some((word) => affected.has(`${kind} ${word}`) && !members.includes(word));
-  return dropPassing(merged)
+  return dropPreludes(dropPassing(merged))
     .map((row) => ({ ...row, sharesTitle: namesOthers(row) }))
     .toSorted((a, b) => a.from - b.from);
 }
@@ -86,8 +86,8 @@ const SYMPTOM_MARGIN_MS = 2 * MINUTE_MS;
 
 /** Whether other problems explain the symptom from its start to its end. */
 function isExplained(symptom: OwnedProblem, problems: readonly OwnedProblem[]): boolean {
-  if (!getProblemTraits(symptom.kind).isSymptom) return false;
-  const toCandidate = ({ kind, member, wasAlert }: OwnedProblem): Candidate => ({ kind, member, isAlert: wasAlert });
+  if (!isSymptom(symptom)) return false;
+  const toCandidate = (problem: OwnedProblem): Candidate => ({ ...problem, isAlert: problem.wasAlert });
   const until = (symptom.end?.at ?? Infinity) + SYMPTOM_MARGIN_MS;
   const causes = problems
     .filter(({ from, end }) => from <= until && (end?.at ?? Infinity) + SYMPTOM_MARGIN_MS >= symptom.from)
@@ -122,6 +122,22 @@ function dropPassing(rows: readonly ProblemRow[]): readonly ProblemRow[] {
     end.lastSeenAt - from < TOGETHER_MS &&
     members.some((name) => ends.has(`${name} ${from}`));
   return rows.filter((row) => !isPassing(row));
+}
+
+/** A short state on a member's way into a longer problem, such as its shutdown for a downgrade, is part of that problem. */
+function dropPreludes(rows: readonly ProblemRow[]): readonly ProblemRow[] {
+  const isShort = ({ from, end }: ProblemRow): boolean => end !== null && end.lastSeenAt - from < TOGETHER_MS;
+  const getCheck = ({ kind }: ProblemRow): CheckId | null => (kind === 'outage' ? null : getFindingTraits(kind).check);
+  const starts = new Map<string, ProblemRow>(
+    rows.flatMap((row) => (row.isLossOfSight ? [] : row.members.map((name) => [`${name} ${row.from}`, row] as const))),
+  );
+  const leadsInto = (row: ProblemRow, next: ProblemRow | undefined): boolean =>
+    next !== undefined &&
+    measureRow(next, Infinity) > measureRow(row, Infinity) &&
+    (getCheck(row) === 'daemon' || getCheck(row) === getCheck(next));
+  const isPrelude = (row: ProblemRow): boolean =>
+    isShort(row) && row.members.some((name) => leadsInto(row, starts.get(`${name} ${row.end?.at}`)));
+  return rows.filter((row) => !isPrelude(row));
 }
 
 /** Among the rows of one member, its silence ends where it is known to be down. */

@@ -7,12 +7,14 @@ import type { Diagnosis } from '../diagnosis/types.ts';
 import type { CheckId } from '../finding/check-ids.ts';
 import { getFindingTraits, getProblemTraits, isFindingKind } from '../finding/finding-kinds.ts';
 import type { Finding } from '../finding/finding.ts';
+import { FAILED_FOR_SKEW } from '../finding/problem-traits.ts';
 import { isLossOfSight, listSightings } from './sightings.ts';
 
 export interface Candidate {
   readonly kind: ProblemKind;
   /** Null for a problem of the whole cluster. */
   readonly member: string | null;
+  readonly subject?: string | null;
   readonly isAlert: boolean;
   /** Set if the last probe could not see the problem. */
   readonly lastSeenAt?: number | null;
@@ -31,8 +33,13 @@ const CHECKS_OF_CAUSES: ReadonlySet<CheckId | null> = new Set([
   'versions',
 ]);
 
+/** Whether the problem shows only that a member does not work, and not why. */
+export function isSymptom({ kind, subject }: Pick<Candidate, 'kind' | 'subject'>): boolean {
+  return getProblemTraits(kind).isSymptom || (kind === 'unit-failed-or-disabled' && subject === FAILED_FOR_SKEW);
+}
+
 export function explains(cause: Candidate, symptom: Candidate): boolean {
-  if (!getProblemTraits(symptom.kind).isSymptom) return false;
+  if (!isSymptom(symptom)) return false;
   if (cause.kind === 'outage' || cause.kind === symptom.kind || !cause.isAlert) return false;
   const { check, inconclusive } = getFindingTraits(cause.kind);
   if (inconclusive === true || !CHECKS_OF_CAUSES.has(check)) return false;
@@ -53,8 +60,7 @@ export function withoutSymptoms<Problem extends Candidate>(
   // What is out of sight may be over, so it explains nothing that the last probe has shown.
   return problems.filter(
     (problem) =>
-      !getProblemTraits(problem.kind).isSymptom ||
-      !(problem.lastSeenAt == null ? seen : alerts).some((cause) => explains(cause, problem)),
+      !isSymptom(problem) || !(problem.lastSeenAt == null ? seen : alerts).some((cause) => explains(cause, problem)),
   );
 }
 

@@ -1,4 +1,5 @@
 /** One step of a cluster's remediation list. `src/advice` builds and orders the list. */
+import { declaresDead } from '../common/operation-names.ts';
 import type { MemberName } from '../common/ids.ts';
 import { type FindingKind, getFindingTraits } from '../finding/finding-kinds.ts';
 import { type Finding, risksSecondCopy } from '../finding/finding.ts';
@@ -103,9 +104,21 @@ export interface RefusalAdvice {
   readonly remediation?: readonly RemediationStep[];
 }
 
-/** Fencing a host and stopping a second copy come before a run that has started. */
-export function cannotWaitForRun({ findings }: RemediationStep): boolean {
-  return findings.some((finding) => finding.kind === 'dead-member-running' || risksSecondCopy(finding));
+/** Fencing a host, stopping a second copy and bringing back a host come before a run that has started. */
+export function cannotWaitForRun(step: RemediationStep, run: Pick<ActiveRun, 'strategy'>): boolean {
+  return (
+    step.findings.some((finding) => finding.kind === 'dead-member-running' || risksSecondCopy(finding)) ||
+    reachesLostHost(step, run)
+  );
+}
+
+/** A reboot takes hosts down on purpose, and those that a run declares dead must stay off. */
+export function reachesLostHost(
+  { action, findings }: RemediationStep,
+  { strategy }: Pick<ActiveRun, 'strategy'>,
+): boolean {
+  if (action !== 'reach-host' || strategy === 'reboot' || declaresDead(strategy)) return false;
+  return findings.some(({ kind, says }) => kind === 'member-unreachable' && says.down?.[0] !== undefined);
 }
 
 /** A step that says to wait has its commands only for the case that the problem lasts. */

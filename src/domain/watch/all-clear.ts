@@ -3,12 +3,12 @@
  * fire. Whether it is over is `judgeIncident`'s answer.
  */
 import { assertNever } from '../common/assert-never.ts';
-import { getProblemTraits } from '../finding/finding-kinds.ts';
 import { type IncidentVerdict, judgeIncident, warrantsIncident } from '../incident/incident-record.ts';
 import { toProblemKey } from '../observation/known-problems.ts';
 import { listAccepted } from '../problems/acceptance.ts';
 import { summarizeImpact } from '../problems/instances.ts';
 import { listProblemTitles } from '../problems/record.ts';
+import { isSymptom } from '../problems/symptoms.ts';
 import type { WatchDecision, WatchNotification } from './notifications.ts';
 import type { Pass } from './pass.ts';
 import { listFiringAlerts, type Notice, type WatchState } from './watch-state.ts';
@@ -88,13 +88,16 @@ export function withAllClear(decision: WatchDecision, pass: Pass): WatchDecision
   }
 }
 
-function describeRest({ incident, record, assessment }: Pass): Pick<AllClear, 'accepted' | 'remaining' | 'unchecked'> {
+function describeRest({ incident, record, assessment }: Pass): Omit<AllClear, 'kind' | 'badSince' | 'goodSince'> {
   const unrepaired = incident?.owned.problems.filter(({ end }) => end?.reason === 'accepted');
   const keys = new Set(unrepaired?.map(toProblemKey));
   const accepted = listAccepted(record.problems.filter((problem) => keys.has(toProblemKey(problem))));
   return {
     accepted: accepted.map(({ name }) => name),
     remaining: listProblemTitles(record),
+    evacuated: record.problems.flatMap(({ kind, severity, member }) =>
+      kind === 'member-evacuated' && severity === 'info' ? (member ?? []) : [],
+    ),
     unchecked: assessment.unchecked,
   };
 }
@@ -108,7 +111,7 @@ function listReturns(state: WatchState, pass: Pass): readonly WatchNotification[
   const back = listFiringAlerts(before).filter(({ kind, member }) => kind === 'outage' && !away.includes(member));
   const ended = listEndedAlerts(state, pass);
   if (back.length + ended.length === 0) return [];
-  const named = ended.filter(({ kind }) => back.length === 0 || !getProblemTraits(kind).isSymptom);
+  const named = ended.filter((alert) => back.length === 0 || !isSymptom(alert));
   return [
     {
       kind: 'back',

@@ -58,6 +58,8 @@ export type WatchNotification =
       readonly remaining: readonly string[];
       /** The names of the incident's problems that were accepted instead of repaired. */
       readonly accepted: readonly string[];
+      /** The members that work, but have yet to be restored. */
+      readonly evacuated: readonly string[];
       readonly unchecked: readonly UncheckedSource[];
     };
 

@@ -6,6 +6,7 @@ import { formatRequestCommand } from '../../domain/plan/operations/requests.ts';
 import { richTextToString } from '../../domain/common/rich-text.ts';
 import { formatStoppedInstances, listStopConfirmations } from '../cards/plan.ts';
 import { summarizePlan } from '../cards/plan-summary.ts';
+import { formatRunAction } from '../cards/values.ts';
 import { plural } from '../../text/grammar.ts';
 import { declaresDead } from '../../domain/common/operation-names.ts';
 
@@ -25,11 +26,15 @@ export function approveLabel(plan: Plan): string {
   return `${declaresDead(plan.strategy) ? 'Confirm dead members' : 'Approve'}${stops}`;
 }
 
-export function approveConfirm({ id, strategy, cluster, plan, state, createdAt }: Run): ConfirmDialog {
-  // Unlike the command of an operation, the name of a strategy does not say what it does.
+export function approveConfirm({ id, cluster, plan, state, createdAt }: Run): ConfirmDialog {
+  // Unlike an operation, a recovery has no command that says what it does.
   const [what, where, action] =
     plan.operation === undefined
-      ? [`strategy ${strategy}`, ` on ${cluster}`, ` ${richTextToString(summarizePlan(plan)[0]?.[1] ?? '')}`]
+      ? [
+          `the plan to ${formatRunAction({ plan }, 'base')}`,
+          ` on ${cluster}`,
+          ` ${richTextToString(summarizePlan(plan)[0]?.[1] ?? '')}`,
+        ]
       : [`"${formatRequestCommand(cluster, plan.operation)}"`, '', ''];
   const stops = listStopConfirmations(plan).length === 0 ? '' : ` It stops ${formatStoppedInstances(plan)}.`;
   if (state === 'paused') {

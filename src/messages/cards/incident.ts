@@ -7,7 +7,7 @@ import { toSingleLine, truncate } from '../../domain/common/truncate.ts';
 import { type Run, toActiveRun } from '../../domain/run/run.ts';
 import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
 import { FLAPPING_HOLD_MS } from '../../domain/watch/notice-lifecycle.ts';
-import { lowercaseFirst, toSentence } from '../../text/grammar.ts';
+import { lowercaseFirst, quoteOutput, toSentence } from '../../text/grammar.ts';
 import { formatDuration, formatMinutes } from '../../text/time.ts';
 import { runNoun } from './values.ts';
 
@@ -25,7 +25,7 @@ export const INCIDENT_CARD = {
     const name = lowercaseFirst(formatRunName(toActiveRun(run)));
     return run.state === 'paused' ? `Open the paused ${name}, which says how to continue` : `Wait for ${name} to end`;
   },
-  lostQuorum: () => 'The cluster lost its quorum.',
+  lostQuorum: () => 'The cluster lost its quorum',
   ending: () => 'the problem is gone for now',
   flapping: () =>
     `Find out why it keeps coming back. The incident stays open until it has been gone for ${formatDuration(FLAPPING_HOLD_MS)}.`,
@@ -37,9 +37,15 @@ export const INCIDENT_CARD = {
   unverified: (title: string) => `${title} (could not be checked again)`,
   note: ({ actor, author, text, evidence }: TimelineEntry) =>
     `Note from ${toDisplayName(author ?? actor)}: “${truncate(toSingleLine(author === undefined ? text : (evidence ?? '')), MAX_NOTE_LENGTH)}”`,
-  precededBy: (run: Run, { opened }: Incident) =>
-    `This began ${formatMinutes(opened.at - (run.endedAt ?? 0))} after the ${runNoun(run)} (run ${run.id}).`,
-  pastProblems: (titles: readonly string[]) => `What was wrong: ${titles.map(toSentence).join(' ')}`,
+  precededBy(run: Run, { opened }: Incident) {
+    const reason = run.reason === null ? '' : `: ${quoteOutput(toSingleLine(run.reason))}`;
+    const request = `run ${run.id}, by ${toDisplayName(run.requesterDescribedAs)}${reason}`;
+    return `This began ${formatMinutes(opened.at - (run.endedAt ?? 0))} after the ${runNoun(run)} (${request}).`;
+  },
+  pastProblems: (titles: readonly string[]) =>
+    titles.length === 1
+      ? [`What was wrong: ${toSentence(titles.join())}`]
+      : ['What was wrong:', ...titles.map((title) => `• ${title}`)],
   footnote: ({ id, severity, lead, state }: Incident, run: string | null, openedAt: string) =>
     `${run === null ? '' : `Run ${run} · `}Incident ${id} · severity ${severity} · opened ${openedAt}${formatLead(lead, state)}`,
   none: (severity: string | null) => `No ${severity === null ? '' : `${severity} `}incidents have been recorded.`,

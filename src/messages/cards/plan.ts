@@ -106,6 +106,7 @@ export const PLAN_CARD = {
   dead: (members: readonly string[], pkg: Packaging) =>
     `This run declares ${listAll(members)} dead, and ${inflect(members.length, 'that host', 'those hosts')} must not run ${pkg.product} again.`,
   typeNames: () => "To approve, type the dead members' names: ",
+  typeCommand: () => 'To approve by command: ',
   neverRecommended: () => ' Lockstep never recommends this strategy.',
   change: () => 'Database change: the recorded API extension count is set to ',
   stepColumns: () => ['', 'step', 'members', 'time limit'],

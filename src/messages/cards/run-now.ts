@@ -75,7 +75,6 @@ function formatRetryButton(run: Run): string {
 
 /** The sentence of each of these names what stands in the way. */
 const OBSTACLES: ReadonlySet<string | undefined> = new Set<RunEvent['code']>([
-  'gate-closed',
   'held-by',
   'lock-rejected',
   'no-marker',
@@ -92,6 +91,7 @@ function adviseRetry(run: Run, events: readonly RunEvent[], retry: string): Rich
     return findEvent(events, 'step-open') === undefined ? `${retry}.` : adviseOnOpenSteps(run, events, retry);
   if (cause === 'not-in-step' || cause === 'end-missed')
     return richText`fix what ${status} shows, then ${retry} to verify again.`;
+  if (cause === 'gate-closed') return richText`see what ${status} shows, and ${retry} once the cause is gone.`;
   if (OBSTACLES.has(cause)) return `once that is resolved, ${retry}.`;
   return richText`check the cluster with ${status}, then ${retry}.`;
 }

@@ -207,7 +207,6 @@ export const RUN_CARD = {
   digest: (digest: string) => `Plan digest ${digest}. An approval covers exactly these commands.`,
   noneTitle: () => 'No runs yet',
   none: () => 'No runs have been recorded.',
-  now: () => 'Now: ',
   followUp: () => 'Follow-up required: ',
   abortRequested: (person: string) =>
     `${toDisplayName(person)} requested an abort. The run stops after the current step.`,

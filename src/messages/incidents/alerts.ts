@@ -1,6 +1,6 @@
 /** The text of an alert: in full for the timeline, and as the one reply that the alerts of a probe get in the thread. */
 import { formatFindingCause, formatFindingName, formatFindingTitle } from '../../advice/finding-advice.ts';
-import { richTextToString } from '../../domain/common/rich-text.ts';
+import { richTextToString, unprefixedCommand } from '../../domain/common/rich-text.ts';
 import type { Incident } from '../../domain/incident/incident.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
 import type { WatchEvent } from '../../domain/timeline/event-payloads.ts';
@@ -64,7 +64,7 @@ export function formatAlertReply(reply: AlertReply, pkg: Packaging): NonNullable
   }
   return {
     problem: listCauseLines(reply, circumstances, pkg).join('\n'),
-    next: richTextToString(formatAdvice(lead.next, pkg)),
+    next: richTextToString(formatAdvice(lead.next, pkg, unprefixedCommand, 'brief')),
   };
 }
 

@@ -12,10 +12,11 @@ type NotificationOfKind<K extends WatchNotification['kind']> = Extract<WatchNoti
 
 /** `rows` are the incident's problems. */
 export function formatAlertResolved(
-  { remaining, accepted }: NotificationOfKind<'over'>,
+  { remaining, accepted, evacuated }: NotificationOfKind<'over'>,
   rows: readonly ProblemRow[] = [],
 ): string {
-  const rest = remaining.length === 0 ? null : formatRemaining(remaining);
+  const open = [...remaining, ...evacuated.map((member) => `${member} is evacuated, and waits for a restore`)];
+  const rest = open.length === 0 ? null : formatRemaining(open);
   if (accepted.length > 0)
     return joinSentences(
       `The alert has ended without a repair, because an operator accepted ${listTruncated(accepted)}.`,

@@ -5,8 +5,10 @@ import type { Incident } from '../../domain/incident/incident.ts';
 import { listCauses, listEarlierRuns, mayExplainIncident } from '../../domain/incident/post-mortem.ts';
 import type { ProblemRow } from '../../domain/incident/problem-rows.ts';
 import { listWorstProblems, type ReportSubject } from '../../domain/incident/report-subject.ts';
+import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
 import { listTruncated, plural } from '../../text/grammar.ts';
 import { formatRunAction } from '../cards/values.ts';
+import { formatSharedRevisionChange } from '../probe-changes.ts';
 import { formatActor } from './common.ts';
 import type { TimedText } from './notes.ts';
 import { shortenTitle } from './problems.ts';
@@ -35,7 +37,8 @@ export function listCourse(
 
 function listProblems(subject: ReportSubject, formatTime: TimeFormatter): readonly TimedText[] {
   const byTitle = groupBy(listWorstProblems(subject), ({ title }) => shortenTitle(title));
-  const items = byTitle.flatMap((alike) => {
+  const items = byTitle.flatMap((alike, rank) => {
+    const details = rank === 0 ? findDetails(subject, alike) : '';
     const ordered = alike.toSorted((a, b) => a.from - b.from);
     const byMembers = groupBy(ordered, ({ members }) => members.join());
     // Members that began with the same problem at another time are named, so that the sentences differ.
@@ -43,7 +46,7 @@ function listProblems(subject: ReportSubject, formatTime: TimeFormatter): readon
     return byStart.flatMap((group) => {
       const members = [...new Set(group.flat().flatMap((row) => row.members))];
       const scope = byStart.length > 1 && members.length > 0 ? ` (${listTruncated(members)})` : '';
-      return describeProblem(group[0] ?? [], scope, formatTime);
+      return describeProblem(group[0] ?? [], scope || details, formatTime);
     });
   });
   const omitted = items.slice(MAX_PROBLEMS);
@@ -51,6 +54,19 @@ function listProblems(subject: ReportSubject, formatTime: TimeFormatter): readon
   const at = omitted.reduce((first, item) => Math.min(first, item.at), Infinity);
   const text = `The details list ${plural(omitted.length, 'smaller problem')} from this time on.`;
   return [...items.slice(0, MAX_PROBLEMS), { at, text }];
+}
+
+const MAX_DETAILS_LENGTH = 170;
+
+/** Returns what followed the problem's name when it appeared, such as `: 1 MiB of 200 MiB free`. */
+function findDetails({ entries }: ReportSubject, [row, repetition]: readonly ProblemRow[]): string {
+  if (row === undefined || repetition !== undefined) return '';
+  const name = shortenTitle(row.title);
+  // The long title of an older release can include a forecast.
+  if (name !== row.title) return '';
+  const appeared = entries.find(({ entry }) => entry.kind === 'finding-appeared' && entry.text.startsWith(`${name}: `));
+  const details = toVisibleLine(appeared?.entry.text.slice(name.length) ?? '').replace(/\.$/, '');
+  return details.length <= MAX_DETAILS_LENGTH ? details : '';
 }
 
 /** `rows` have one title, and are in the order of their start. */
@@ -82,9 +98,15 @@ function listUnnamedFindings(subject: ReportSubject): readonly TimedText[] {
 function listRevisionChange(subject: ReportSubject): readonly TimedText[] {
   const [change, ...changes] = listCauses(subject).filter(({ kind }) => kind === 'revision-changed');
   if (change === undefined) return [];
-  const others = [...new Set(changes.flatMap(({ member }) => (member === change.member ? [] : (member ?? []))))];
+  const describe = (entry: TimelineEntry): string => formatSharedRevisionChange([], entry);
+  const alike = listEntryMembers([change, ...changes.filter((one) => describe(one) === describe(change))]);
+  const others = listEntryMembers(changes).filter((member) => !alike.includes(member));
   const also = others.length === 0 ? '' : ` The revision also changed on ${listTruncated(others)}.`;
-  return [{ at: change.happenedAt, text: `${toVisibleLine(change.text).replace(/\.?$/, '.')}${also}` }];
+  return [{ at: change.happenedAt, text: `${toVisibleLine(formatSharedRevisionChange(alike, change))}.${also}` }];
+}
+
+function listEntryMembers(entries: readonly TimelineEntry[]): readonly string[] {
+  return [...new Set(entries.flatMap(({ member }) => member ?? []))];
 }
 
 /** An opening that merely follows from a problem is left out. */

@@ -15,7 +15,7 @@ import { capitalize, inflect, listAll, listTruncated, plural } from '../../text/
 import { formatRunAction } from '../cards/values.ts';
 import { END_REASONS } from '../probe-changes.ts';
 import { formatActor } from './common.ts';
-import { findEndWords, formatNote, type TimedText } from './notes.ts';
+import { findEndWords, formatNote, selectNotes, type TimedText } from './notes.ts';
 
 interface Context {
   readonly subject: ReportSubject;
@@ -44,6 +44,7 @@ export function listFixes(
     ...listRuns(context),
     ...listEndsWithoutRun(context),
     ...listIncidentEnd(context),
+    ...listUnknownRepair(context),
     ...listOpen(context).map((text) => ({ at: Infinity, text })),
   ];
 }
@@ -173,8 +174,9 @@ function describeEnd(
   if (reason !== 'cleared') return [{ at, text: `${which} ${were} closed at ${time} (${END_REASONS[reason]}).` }];
   const returned = listReturnedMembers(group, lanes, at);
   const event = returned.length > 0 ? `${listTruncated(returned)} came back` : `${which} ended`;
-  const mayBeRepaired = subject.record.isFromTimeline === true && runs.some(isCompleted);
-  return [{ at, text: `${event} at ${time}${mayBeRepaired ? '' : `, ${WITHOUT_REPAIR}`}.` }];
+  // Next to a run, the end would be read as its result. An old timeline does not show whether it was.
+  const isRunCleared = runs.length > 0 && !(subject.record.isFromTimeline === true && runs.some(isCompleted));
+  return [{ at, text: `${event} at ${time}${isRunCleared ? `, ${WITHOUT_REPAIR}` : ''}.` }];
 }
 
 /** Returns the members of these problems, if all of them came online at about that time, and are not down again. */
@@ -216,6 +218,14 @@ function listIncidentEnd({ subject, incident, problems, runs, formatTime }: Cont
       ? `Monitoring saw the problem end at ${formatTime(end.at)}, ${WITHOUT_REPAIR}.`
       : `The incident ended ${WITHOUT_REPAIR}.`;
   return [...byPeople, { at: end.at, text }];
+}
+
+/** Says so if problems have gone away, and neither a run nor a person tells why. */
+function listUnknownRepair({ subject, problems, runs }: Context): readonly TimedText[] {
+  const ends = problems.flatMap(({ last: { end } }) => (end?.reason === 'cleared' ? end.at : []));
+  const hasWords = selectNotes(subject).notes.length > 0 || findEndWords(subject, 'resolved') !== null;
+  if (ends.length === 0 || runs.length > 0 || hasWords) return [];
+  return [{ at: ends.reduce((latest, at) => Math.max(latest, at)), text: 'No repair was recorded.' }];
 }
 
 function listOpen(context: Context): readonly string[] {

@@ -106,7 +106,7 @@ function listApiSentences(subject: ReportSubject, lanes: readonly Swimlane[]): r
   );
   if (!isObserved) return ['Downtime is unknown, because no member was observed.'];
   const outages = findOutages(lanes).filter(({ whole }) => whole);
-  if (outages.length === 0) return [...listMembers(subject, lanes), 'No probe found the cluster API down.'];
+  if (outages.length === 0) return [...listMembers(subject, lanes), 'Monitoring saw no outage of the cluster API.'];
   const total = getOutageDuration(outages, subject.gaps);
   const longer = lanes.filter((lane) => !isSameLength(getMemberDowntime(lane, subject.gaps), total));
   return [formatTotalOutage(subject, lanes, outages), ...listMembers(subject, longer)];

@@ -88,7 +88,7 @@ function formatEndedInstances(
     return `${names} on ${member} died during the run: ${product} has no record that anyone stopped ${them}. Find out why, start ${them}, and resume.`;
   if (fate.of === 'unknown')
     return `${names} on ${member} stopped during the run, and the cluster's records could not be read to see why.`;
-  return `${names} went down when ${product} stopped on ${member}, and ${product} started ${them} again. Unless the host rebooted, check what its service does when it stops, before you restart another member.`;
+  return `${names} went down on ${member} during this run, and ${product} started ${them} again. Either the host rebooted, or its service shuts instances down when it stops. Find out which before you restart another member.`;
 }
 
 /** `all` is the number of instances, of which `names` has the first. */

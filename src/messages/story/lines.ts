@@ -17,6 +17,7 @@ import { BREAK_GLASS_PREFIX, isByLockstep, type TimelineEntry } from '../../doma
 import { capitalize, inflect, listTruncated, splitSentences, truncateTitle } from '../../text/grammar.ts';
 import { formatDuration, clockTime } from '../../text/time.ts';
 import { formatRunAction } from '../cards/values.ts';
+import { formatSharedRevisionChange } from '../probe-changes.ts';
 import { formatRunFacts, isRunEvent } from '../runs/run.ts';
 import { findPauseCause, formatPaused } from '../runs/stop-cause.ts';
 
@@ -214,8 +215,8 @@ const STATE_WORDS: Readonly<Record<NonNullable<TimelineEntry['state']>, string>>
 
 /** Words a change that `members` share with the entry's member. Returns null for any other kind of entry. */
 export function formatMemberChange(members: readonly string[], entry: TimelineEntry): string | null {
-  const { kind, member, text, state, finding } = entry;
-  if (kind === 'revision-changed') return listTruncated(members) + text.slice(member?.length).replace(/\.$/, '');
+  const { kind, state, finding } = entry;
+  if (kind === 'revision-changed') return formatSharedRevisionChange(members, entry);
   if (kind !== 'member-state' || state === undefined) return null;
   const predicate =
     finding === 'quorum-lost'

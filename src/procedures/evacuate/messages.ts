@@ -3,7 +3,7 @@ import type { RestoreTypes, ReturningInstance } from '../../domain/plan/operatio
 import type { InstanceRef } from '../../domain/observation/maintenance-facts.ts';
 import { joinSentences } from '../../text/grammar.ts';
 import { formatFates, formatInstance, formatStopBlocker, formatStopNote, listInstances } from '../../text/stop-gate.ts';
-import { lxdCommand } from '../../domain/common/rich-text.ts';
+import { lxdCommand, richText } from '../../domain/common/rich-text.ts';
 import {
   formatEveryFate,
   formatHostStageTitle,
@@ -51,6 +51,10 @@ export const EVACUATE_MESSAGES: ProcedureMessages<'evacuate'> = {
   },
   verified: ({ members }) => `${members.join()} is evacuated and runs no instance.`,
   stageTitle: (_, stage, pkg) => formatHostStageTitle(stage, pkg),
+  followUp(cluster, { members: [member = ''] }) {
+    const restore = `restore ${cluster} ${member}`;
+    return { commands: [restore], text: richText`when your work on ${member} is done, run ${lxdCommand(restore)}.` };
+  },
 };
 
 export const RESTORE_MESSAGES: ProcedureMessages<'restore'> = {

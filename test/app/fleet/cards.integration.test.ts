@@ -1,4 +1,5 @@
 /** What a team reads during outages with several facts: one headline, one title, and one reply for each probe. */
+import { setImmediate } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { injectFault, repairHost } from '../../tools/explorer/hosts.ts';
 import { listCalls, listTopLevel, startTeam } from './team.ts';
@@ -80,7 +81,7 @@ test('the list, the card, the webhook and the report give an incident one title'
 
   const [incident] = await team.listIncidents();
   expect(incident).toMatchObject({ state: 'resolved', title: 'm2 is down' });
-  expect(card.text).toContain('What was wrong: m2 is down. m3 is cut off from m1 and m2.');
+  expect(card.text).toMatch(/What was wrong:\s+• m2 is down\s+• m3 is cut off from m1 and m2/);
   expect(team.events.at(-1).text).toContain('m2 is down');
   expect(await team.readReport(incident)).toMatch(/^# prod: m2 is down/);
 });
@@ -130,4 +131,60 @@ test('the incident of a host that does not return from its reboot leads to the p
   const report = await team.readReport((await team.listIncidents())[0]);
   expect(report).toMatch(/Ada began to reboot m2\.[^]*## Fix[^]*The run to reboot m2 was completed/);
   expect(report).not.toContain('fixed nothing');
+});
+
+test('a host that is lost during a restart comes before the run, on its card and in status', async () => {
+  const team = await startTeam('prod');
+  const site = team.sites.prod;
+  await team.type('Ada', 'restart prod');
+  const approval = team.type('Ben', 'approve');
+  while (!team.messages.some(({ summary }) => /step \d of/.test(summary))) await setImmediate();
+  injectFault(site, site.member('m3'), 'power loss');
+  await approval;
+  await team.watch(5);
+
+  const card = listTopLevel(team.messages).find(({ summary }) => summary === 'prod: m3 is down');
+  expect(card.text).toMatch(/Now: Check the power and network of m3\. Then open the paused run r\w+ \(restart\)/);
+  const pauses = listReplies(team.messages).filter(({ summary }) => summary.includes('paused'));
+  expect(pauses.map(({ mentions }) => mentions)).toEqual([[]]);
+  const status = listTopLevel(await team.type('Ada', 'status prod')).at(-1);
+  expect(status.text.match(/Now:.*/g)).toEqual([expect.stringContaining('Check the power and network of m3')]);
+});
+
+test('instances that keep running get no reply of their own', async () => {
+  const { team, harm } = await startOutage(['m3', 'firewall']);
+
+  harm('m2', 'hang');
+  const posted = await team.watch(3);
+
+  expect(listReplies(posted).map(({ text }) => text)).toEqual([
+    expect.stringMatching(/hung on m2[^]*cannot be managed/),
+  ]);
+});
+
+test('an evacuation says how to end it', async () => {
+  const team = await startTeam('prod');
+  await team.type('Ada', 'evacuate prod m2');
+  await team.type('Ben', 'approve --confirm-stop 2');
+  await team.watch(1);
+
+  const card = listTopLevel(team.messages).find(({ summary }) => summary === 'prod: m2 evacuated');
+  expect(card.text).toMatch(/Now: When your work on m2 is done, run .*restore prod m2/);
+});
+
+test('an evacuated host that is switched off says who may be working on it, and is not called healthy afterward', async () => {
+  const team = await startTeam('prod');
+  const site = team.sites.prod;
+  await team.type('Ada', 'evacuate prod m2 --reason "replace a DIMM"');
+  await team.type('Ben', 'approve --confirm-stop 2');
+  injectFault(site, site.member('m2'), 'power loss');
+
+  const card = listTopLevel(await team.watch(4)).find(({ summary }) => summary === 'prod: m2 is down');
+  expect(card.text).toMatch(/by Ada: “replace a DIMM”[^]*Now: Ask whether someone is working on m2/);
+  await team.type('Ada', 'incident note prod "Still in the rack"');
+  expect(card.text).toContain('Note from Ada: “Still in the rack”');
+
+  repairHost(site, site.member('m2'));
+  await team.watch(4);
+  expect(card.text.replaceAll(/\s+/g, ' ')).toMatch(/The outage is over\..*Still open: m2 is evacuated/);
 });

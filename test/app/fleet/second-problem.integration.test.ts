@@ -146,7 +146,9 @@ test('a report does not count an older problem of another member', async () => {
   repairHost(prod, prod.member('m3'));
   await team.watch();
   const report = await team.readReport((await team.listIncidents())[0]);
-  expect(report).toMatch(/Impact\n\nm3 was out of service for about [45] min\. No probe.*to repair:\*\* [456] min/s);
+  expect(report).toMatch(
+    /Impact\n\nm3 was out of service for about [45] min\. Monitoring saw no.*to repair:\*\* [456] min/s,
+  );
 });
 
 test('a dead host keeps its row when a second one dies', async () => {

@@ -281,7 +281,7 @@ describe('status --since', () => {
     setUp();
     for (const observation of [HEALTHY, downgradedAll(), downgradedAll(), HEALTHY]) await probe(observation);
     const output = await runCommand('status prod --since 1h');
-    expect(output.split('m1 changed from 5.0.2-838e1b2 (revision 502) to 5.21.2').length - 1).toBe(1);
+    expect(output.split('m1 was upgraded from 5.0.2 (revision 502) to 5.21.2').length - 1).toBe(1);
     expect(output).toContain('unhealthy from unhealthy until duration');
     expect(output).toMatch(/opened incident state title .* open Version skew/);
   });

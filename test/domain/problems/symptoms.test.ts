@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { FAILED_FOR_SKEW } from '../../../src/domain/finding/problem-traits.ts';
 import { EMPTY_INCIDENT_RECORD } from '../../../src/domain/incident/incident-record.ts';
 import { listProblemRows } from '../../../src/domain/incident/problem-rows.ts';
 import { explains, withoutSuperseded, withoutSymptoms } from '../../../src/domain/problems/symptoms.ts';
@@ -104,4 +105,22 @@ test.each([
 test('two short cuts of one member are two rows', () => {
   const problems = [aProblem('peer-unreachable@m2', 0, 0.2), aProblem('peer-unreachable@m2', 0.6, 0.8)];
   expect(listProblemRows({ ...EMPTY_INCIDENT_RECORD, problems }, [], 20 * MINUTE_MS)).toHaveLength(2);
+});
+
+test('version skew explains a unit that it has made fail, and no other', () => {
+  const unit = parse('unit-failed-or-disabled@m3');
+  expect(explains(parse('mixed-binaries@m3'), { ...unit, subject: FAILED_FOR_SKEW })).toBe(true);
+  expect(explains(parse('mixed-binaries@m3'), { ...unit, subject: null })).toBe(false);
+});
+
+test.each([
+  ['daemon-stopping@m2', 0.5, false],
+  ['mixed-binaries@m2', 0.5, false],
+  ['daemon-stopping@m2', 5, true],
+  ['daemon-stopping@m1', 0.5, true],
+  ['pool-unavailable@m2', 0.5, true],
+])('whether %s has a row if skew on m2 follows it after %d min: %s', (key, minutes, hasRow) => {
+  const problems = [aProblem(key, 0, minutes), aProblem('stale-counter@m2', minutes, 15)];
+  const rows = listProblemRows({ ...EMPTY_INCIDENT_RECORD, problems }, [], 20 * MINUTE_MS);
+  expect(rows.map(({ title }) => title)).toEqual([...(hasRow ? [key] : []), 'stale-counter@m2']);
 });

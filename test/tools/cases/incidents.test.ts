@@ -254,7 +254,7 @@ const ANSWERS: Readonly<Record<string, Answer>> = {
   'incus3996-evacuated-and-switched-off': {
     findings: ['warning member-unreachable m4', 'warning member-evacuated m4'],
     says: [/^m4 is down/, /^(?!.*(?:upgrade would wait|can be moved))/],
-    next: /^Check the power and network of m4/,
+    next: /^Ask whether someone is working on m4/,
   },
   'microcloud272-host-dead': {
     findings: ['warning member-unreachable m2'],

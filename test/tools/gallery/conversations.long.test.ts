@@ -207,7 +207,7 @@ describe.skipIf(process.platform !== 'linux')('an incident in chat', () => {
 
     test('a lost quorum is a critical incident that is named after its cause, and its thread has the pause', () => {
       expect(readThread(LOST_QUORUM, platform).card.text).toMatch(
-        /What was wrong: m2 and m3 are unreachable.*lost its quorum.*critical/s,
+        /What was wrong:.*m2 and m3 are unreachable.*lost its quorum.*critical/s,
       );
       expect(formatTranscript(readThread(LOST_QUORUM, platform).replies)).not.toContain('reopened');
       expect(formatTranscript(readThread(LOST_QUORUM, platform).replies)).toContain('paused');

@@ -8,7 +8,7 @@ const REPORT = `# prod: m2 is down (about 4 min)
 
 ## Impact
 
-db2 was down for about 4 min. m2 was unreachable for about 4 min. No probe found the cluster API down.
+db2 was down for about 4 min. m2 was unreachable for about 4 min. Monitoring saw no outage of the cluster API.
 
 ## What happened
 
@@ -47,12 +47,12 @@ test.for([
   ['unreachable for about 4 min', 'unreachable for between 1 min and 3 min', /^m2 took no write/],
   ['unreachable for about 4 min', 'unreachable for less than a minute', /^m2 took no write/],
   ['m2 was unreachable for about 4 min. ', '', /not in the summary/],
-  ['No probe found the cluster API down', 'The cluster API was down for at least 2 min', /^m1 took no write/],
+  ['Monitoring saw no outage of the cluster API', 'The cluster API was down for at least 2 min', /^m1 took no write/],
   ['was down for about 4 min', 'was down for about 3 min', /^db2 was down/],
   ['was down for about 4 min', 'kept running but could not be managed', /^db2 was down/],
   ['m2 is down.', 'm2 is down.\n- **04:09** m2 is down.', /said twice/],
   ['at 04:11.', 'at 04:11.\n- The problem is not fixed yet.', /contradicts/],
-  ['API down.', 'API down. m2 had not been seen back in service when the incident was resolved.', /contradicts/],
+  ['cluster API.', 'cluster API. m2 had not been seen back in service when the incident was resolved.', /contradicts/],
   [
     'm2 came back at 04:11.',
     'That fixed the problem. The problem was accepted at 04:11, and not fixed.',

@@ -1,7 +1,7 @@
 /** The kinds of findings about a daemon that is stopped or still starting, and its systemd units. */
 import type { MemberName } from '../../common/ids.ts';
 import type { KindTable } from '../kind-definition.ts';
-import { DAEMON_FAULT, FAULT } from '../problem-traits.ts';
+import { DAEMON_FAULT, FAILED_FOR_SKEW, FAULT } from '../problem-traits.ts';
 import type { FailureLine } from '../shared-params.ts';
 
 export interface DaemonParams {
@@ -47,6 +47,10 @@ export interface DaemonParams {
   'units-missing': { readonly change: string | null; readonly said: string | null };
 }
 
+function isCausedBySkew(says: DaemonParams['unit-failed-or-disabled']): boolean {
+  return says.of === 'given-up' && says.why === 'versions';
+}
+
 export const DAEMON_KINDS: KindTable<DaemonParams> = {
   'daemon-down': {
     check: 'daemon',
@@ -63,7 +67,8 @@ export const DAEMON_KINDS: KindTable<DaemonParams> = {
     startHazard: null,
     problem: DAEMON_FAULT,
     findCheck: ({ of }) => (of === 'broken' ? 'snap' : 'daemon'),
-    suggestsRecovery: (says) => says.of === 'given-up' && says.why === 'versions',
+    findSubject: (says) => (isCausedBySkew(says) ? FAILED_FOR_SKEW : null),
+    suggestsRecovery: isCausedBySkew,
   },
   'units-missing': {
     check: 'snap',

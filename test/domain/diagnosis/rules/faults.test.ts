@@ -164,7 +164,7 @@ testFaults('a daemon that neither serves nor starts', [
     'suspended',
     silentM2({ facts: { ...NO_ANSWER, process: { ...PROCESS, state: 'suspended' } } }),
     ['warning daemon-hung m2'],
-    /frozen on m2/,
+    /hung on m2/,
   ],
   [
     'hung, as measured',
@@ -342,7 +342,7 @@ testFaults('membership', [
     'an evacuated member is off',
     onM2({ reach: UNREACHABLE }, { row: { m2: { ...SILENT, state: 'evacuated' } } }),
     ['warning member-unreachable m2', 'warning member-evacuated m2'],
-    /Check the power and network of m2/,
+    /Ask whether someone is working on m2/,
   ],
   [
     'a host has been silent for only ten minutes',
