@@ -4,6 +4,7 @@ import { HELP_GROUPS } from '../../messages/cards/answers.ts';
 import { keepTogether, wrap } from '../../adapters/console/word-wrap.ts';
 import { SCENARIOS } from '../../simulator/scenarios.ts';
 import {
+  GETTING_STARTED,
   GLOBAL_USAGE,
   SERVICE_COMMAND_HELP,
   SETUP_GROUP,
@@ -45,6 +46,9 @@ export function formatCliOverview(width: number): string {
     ),
     ...wrap(SERVICE_COMMAND_HELP.overview, width),
     ...wrap(formatMoreHelpHint(), width),
+    '',
+    `${GETTING_STARTED.title}:`,
+    ...GETTING_STARTED.steps.flatMap((step, index) => wrapWithPrefix(`  ${index + 1}. `, step, width)),
     '',
   ].join('\n');
 }

@@ -205,6 +205,7 @@ export const MANUAL = {
   rehearsal: {
     usage: '--scenario SCENARIO --dir DIR [--series 5.21|5.0] [--fresh]',
     brief: 'Run a standalone simulated cluster until Ctrl-C.',
+    more: 'It writes two configurations to its directory: clusters.yaml for "lockstep console", and chat.yaml for "lockstep start", in which you set your Slack or Discord channel. docs/setup.md has a trial that uses it.',
     options: {
       '--dir': 'Directory for the simulated members and their configuration.',
       '--series': 'LXD series of the simulated members. Default: 5.21.',
@@ -270,6 +271,16 @@ export function formatShellUsage(command: CliCommandName): string {
   const { spelling = command, usage }: ManualEntry = MANUAL[command];
   return `lockstep ${spelling} ${usage}`;
 }
+
+/** What a new user should do, in order. It ends the overview, so that it stays on the screen. */
+export const GETTING_STARTED = {
+  title: 'Where to start',
+  steps: [
+    'Watch Lockstep repair a simulated cluster: "lockstep demo".',
+    'Get an alert in your own Slack or Discord channel: follow the trial in docs/setup.md.',
+    'Connect your cluster, read-only at first: "lockstep init USER@MEMBER".',
+  ],
+} as const;
 
 export function formatMoreHelpHint(): string {
   return 'Options: "lockstep help COMMAND".';

@@ -22,9 +22,17 @@ describe('the help text', () => {
   test("groups the commands as the console's help does, and lists each once", () => {
     const text = formatCliOverview(200);
     const headings = ['Look:', 'Fix:', 'Maintain:', 'Decide:', 'Incidents:', 'Set up and run Lockstep:'];
-    expect(text.match(/^\S.*:$/gm)).toEqual(headings);
+    expect(text.match(/^\S.*:$/gm)).toEqual([...headings, 'Where to start:']);
     expect(text).toMatch(/^Fix:\n {2}recover /m);
-    expect(text.match(/^ {2}\S/gm)).toHaveLength(ALL_COMMANDS.length);
+    expect(text.match(/^ {2}[a-z]/gm)).toHaveLength(ALL_COMMANDS.length);
+  });
+
+  test('ends with where to start: the demo, the trial and then init', () => {
+    expect(formatCliOverview(200).trimEnd().split('\n').slice(-3)).toEqual([
+      expect.stringMatching(/^ {2}1\. .*"lockstep demo"/),
+      expect.stringMatching(/^ {2}2\. .*trial in docs\/setup\.md/),
+      expect.stringMatching(/^ {2}3\. .*"lockstep init /),
+    ]);
   });
 
   test.each(['console', 'rehearsal'])('for %s lists every scenario', (name) => {
