@@ -75,7 +75,7 @@ export interface Simulator {
 const IDLE_TIMEOUT_MS = 30 * 60_000;
 const SAVE_INTERVAL_MS = 1000;
 const DEFAULT_SEED = 7;
-const CLUSTER_NAME = 'rehearsal';
+export const CLUSTER_NAME = 'rehearsal';
 
 /**
  * Starts the simulator in this process. Throws if the host is not Linux, a required tool is missing, or a simulator is

@@ -2,12 +2,17 @@
  * `lockstep rehearsal`: runs a simulated cluster in its own process, until it gets a signal, `stopSimulator` is called
  * or the cluster goes unused.
  */
+import { join } from 'node:path';
+import { buildLayout } from '../../simulator/host/layout.ts';
 import { findScenario, SCENARIOS } from '../../simulator/scenarios.ts';
 import { SIMULATOR_ERRORS, formatSimulatorRunning } from '../../messages/cli/console.ts';
 import { formatShellUsage } from '../../messages/cli/manual.ts';
+import { formatChatTrialHint } from '../../messages/cli/rehearsal.ts';
 import { reportUsageError } from '../shared/usage-error.ts';
 import { reportUnknownScenario } from '../shared/setup.ts';
 import { parseOptionsOnly } from '../shared/options.ts';
+import { formatCommandWithPaths } from '../shared/shell-hints.ts';
+import { writeChatConfig } from './chat-config.ts';
 import { createShutdownSignal } from '../shared/signals.ts';
 
 const USAGE = formatShellUsage('rehearsal');
@@ -33,14 +38,21 @@ export async function rehearsalCommand(args: readonly string[]): Promise<number>
     return reportUsageError(SIMULATOR_ERRORS.series(series));
   }
   const stop = createShutdownSignal({ interrupts: true });
-  const { runSimulator } = await import('../../simulator/run.ts');
+  const { CLUSTER_NAME, runSimulator } = await import('../../simulator/run.ts');
   try {
     const simulator = await runSimulator({ scenario, dir, fresh, series });
-    process.stdout.write(`${formatSimulatorRunning(scenario, simulator.config)}\n`);
+    writeChatConfig(buildLayout(dir), CLUSTER_NAME);
+    process.stdout.write(`${formatSimulatorRunning(scenario, simulator.config)}\n${formatChatHint(dir)}\n`);
     stop.addEventListener('abort', () => void simulator.close(), { once: true });
     await simulator.ended;
     return 0;
   } catch (error) {
     return reportUsageError(SIMULATOR_ERRORS.failed(error instanceof Error ? error.message : String(error)));
   }
+}
+
+/** The bot gets a data directory of its own, so that the simulated incident stays out of a real cluster's timeline. */
+function formatChatHint(dir: string): string {
+  const config = buildLayout(dir).chatConfig;
+  return formatChatTrialHint(config, formatCommandWithPaths('start', { config, data: join(dir, 'data') }));
 }

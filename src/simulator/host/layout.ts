@@ -15,6 +15,8 @@ export interface SimulatorLayout {
   readonly infoFile: string;
   readonly stopFile: string;
   readonly config: string;
+  /** The configuration for a chat bot, which the user completes. */
+  readonly chatConfig: string;
   readonly knownHosts: string;
   readonly clientKey: string;
   rootOf(member: string): string;
@@ -33,6 +35,7 @@ export function buildLayout(dir: string): SimulatorLayout {
     infoFile: join(dir, 'rehearsal.json'),
     stopFile: join(dir, 'stop'),
     config: join(dir, 'clusters.yaml'),
+    chatConfig: join(dir, 'chat.yaml'),
     knownHosts: join(dir, 'known_hosts'),
     clientKey: join(dir, 'keys', 'client'),
     rootOf,

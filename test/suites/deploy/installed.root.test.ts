@@ -1,5 +1,5 @@
 /**
- * Follows the commands in `docs/setup.md` verbatim, from a fresh system to a running service. The Debian package is
+ * Follows the commands in the manual verbatim, from a fresh system to a running service. The Debian package is
  * installed in a copy of this machine with the real systemd, and a simulated cluster is named prod. No chat platform is
  * reachable, so the service logs that and keeps running.
  *
@@ -12,8 +12,10 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { requirePage, ROOT } from '../docs/pages.ts';
 import { startIsolatedSystem, type IsolatedSystem } from '../../support/installation/own-system.ts';
 
-const [installCommands, copyCommands, tokenCommands, startCommands, checkCommands] = ['setup.md', 'members.md']
-  .flatMap((page) => requirePage(page).blocks)
+const PAGE_NAMES = ['deployment.md', 'setup.md', 'members.md'];
+const [installCommands, copyCommands, tokenCommands, startCommands, checkCommands] = PAGE_NAMES.flatMap(
+  (page) => requirePage(page).blocks,
+)
   .filter(({ marks }) => marks.includes('for=installed'))
   .map(({ text }) => text);
 const packages = () => readdirSync(ROOT).filter((name) => name.endsWith('.deb'));

@@ -1,10 +1,11 @@
 /**
- * Follows docs/setup.md from an empty home directory to a recovery in chat, with the built program and its `.env` file.
- * `HTTPS_PROXY` leads the requests for slack.com and discord.com to the test servers.
+ * Follows docs/setup.md from an empty home directory to an alert, a repair and a report in chat, with the built program
+ * and its `.env` file. `HTTPS_PROXY` leads the requests for slack.com and discord.com to the test servers.
  *
  * @covers src/adapters/discord src/adapters/slack src/cli/service/start-command.ts src/config
+ * @covers src/cli/console/rehearsal-command.ts src/cli/console/chat-config.ts
  */
-import { execFileSync, spawn } from 'node:child_process';
+import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -16,57 +17,55 @@ import { startDiscordServer } from '../../support/discord/server.ts';
 import { startProxy } from '../../support/system/http-proxy.ts';
 import { startSlackServer } from '../../support/slack/server.ts';
 import { makeTemporaryDirectory } from '../../support/system/temporary-directory.ts';
-import { closeAll, DISCORD, RECOVERY_HEADLINE, SLACK, type Cleanup } from '../../support/e2e/chat-world.ts';
+import { closeAll, DISCORD, SLACK, type Cleanup } from '../../support/e2e/chat-world.ts';
 
-const [createEnvFile, startCluster, startBot, approve] = requirePage('setup.md')
-  .blocks.filter(({ marks }) => marks.includes('for=trial'))
-  .map(({ text }) => text);
+const SETUP = requirePage('setup.md');
+const findBlocks = (mark: string): readonly string[] =>
+  SETUP.blocks.filter(({ marks }) => marks.includes(`for=${mark}`)).map(({ text }) => text.trim());
+const [createEnvFile, startCluster, startBot] = findBlocks('trial');
+const TRIAL = SETUP.text.slice(SETUP.text.indexOf('## Try it'), SETUP.text.indexOf('## Connect a cluster'));
+const [ALERT, RESOLVED] = [...TRIAL.matchAll(/\*\*(rehearsal: .+?)\*\*/g)].map(([, headline]) => headline);
+const BUTTONS = [...TRIAL.matchAll(/Press \*\*(.+?)\*\*/g)].map(([, label]) => label);
+const CONFIG = /Open `(.+?)`/.exec(TRIAL)[1];
 const PATIENTLY = { timeout: 120_000 };
 const cleanup: Cleanup = [];
 afterEach(() => closeAll(cleanup));
 
 const PLATFORMS = {
-  async Slack(tls) {
+  async slack(tls) {
     const server = await startSlackServer({ tls });
     server.addUser(SLACK.ada, 'ada');
     server.addChannel(SLACK.channel, 'ops', [SLACK.ada]);
-    return {
-      server,
-      user: SLACK.ada,
-      variables: { SLACK_BOT_TOKEN: server.botToken, SLACK_APP_TOKEN: server.appToken },
-      enter: (command, cluster = '') => server.command(SLACK.ada, SLACK.channel, `${command} ${cluster}`),
-    };
+    const variables = { SLACK_BOT_TOKEN: server.botToken, SLACK_APP_TOKEN: server.appToken };
+    return { server, user: SLACK.ada, channel: SLACK.channel, variables };
   },
-  async Discord(tls) {
+  async discord(tls) {
     const server = await startDiscordServer({ tls });
     server.addUser(DISCORD.ada, 'ada');
     server.addChannel(DISCORD.channel, 'ops');
-    return {
-      server,
-      user: DISCORD.ada,
-      variables: { DISCORD_BOT_TOKEN: server.token, DISCORD_GUILD_ID: server.guildId },
-      enter: (command, cluster = '') =>
-        server.slash(DISCORD.ada, DISCORD.channel, command, cluster === '' ? {} : { cluster }),
-    };
+    const variables = { DISCORD_BOT_TOKEN: server.token, DISCORD_GUILD_ID: server.guildId };
+    return { server, user: DISCORD.ada, channel: DISCORD.channel, variables };
   },
 };
 
-/** Runs a block in a terminal of its own until it prints `ready`. Returns its output, and a function that presses Ctrl-C. */
+/** Runs a block in a terminal of its own until it prints `ready`. Returns a function that reads its output so far. */
 async function openTerminal(block, options, ready) {
   const child = spawn('bash', ['-ec', block], { ...options, detached: true });
   const closed = once(child, 'close');
   let output = '';
   for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk) => (output += chunk));
-  const interrupt = () => {
+  cleanup.push(() => {
     if (child.exitCode === null && child.signalCode === null) process.kill(-Number(child.pid), 'SIGINT');
     return closed;
-  };
-  cleanup.push(interrupt);
+  });
   await expect.poll(() => output, PATIENTLY).toContain(ready);
-  return { output, interrupt };
+  return () => output;
 }
 
-test.each(Object.keys(PLATFORMS))('the trial leads to a card and then to a recovery in %s', async (platform) => {
+/** Returns what a message shows now, without its earlier versions. */
+const readCurrent = (message): string => JSON.stringify(message.versions.at(-1));
+
+test.each(Object.keys(PLATFORMS))('the trial leads from an alert to its report in %s', async (platform) => {
   const folder = makeTemporaryDirectory();
   cleanup.push(async () => folder.remove());
   const home = folder.path;
@@ -74,32 +73,52 @@ test.each(Object.keys(PLATFORMS))('the trial leads to a card and then to a recov
   copyFileSync(join(ROOT, '.env.example'), join(home, '.env.example'));
   writeFileSync(join(home, 'lockstep'), `#!/bin/sh\nexec '${process.execPath}' '${CLI}' "$@"\n`, { mode: 0o755 });
   const certificate = createChatCertificate(home);
-  const { server, user, variables, enter } = await PLATFORMS[platform](certificate.tls);
+  const { server, user, channel, variables } = await PLATFORMS[platform](certificate.tls);
   cleanup.push(() => server.close());
+  server.allowMentions(`<@${user}>`);
   const port = Number(new URL(server.apiUrl).port);
   const proxy = await startProxy(cleanup, { ports: { 'slack.com': port, 'discord.com': port } });
   const env = { PATH: `${home}:${process.env['PATH']}`, HOME: home, HTTPS_PROXY: proxy.url };
   const options = { cwd: home, env: { ...env, NODE_EXTRA_CA_CERTS: certificate.path } };
-  const readChannel = () => JSON.stringify([...server.world.messages.values()]);
+  const listMessages = () => [...server.world.messages.values()].filter(({ deleted }) => !deleted);
 
   execFileSync('bash', ['-ec', createEnvFile], options);
   edit('.env', (text) => text.replaceAll(/^(\w+)=$/gm, (line, name) => line + (variables[name] ?? '')));
-  await openTerminal(startCluster, options, 'is running');
-  const bot = await openTerminal(startBot, options, 'connected as');
-  expect(bot.output.match(/^.*(?:warning|error).*$/gim)).toEqual([expect.stringContaining('approvals.console')]);
-  enter('status');
-  await expect.poll(readChannel, PATIENTLY).toContain('rehearsal: LXD is down on all 3 members');
+  const readCluster = await openTerminal(startCluster, options, 'Ctrl-C');
+  expect(readCluster()).toContain(startBot);
 
-  enter('whoami');
-  const findId = () => new RegExp(`(?:slack|discord):${user}`).exec(readChannel())?.[0];
-  await expect.poll(findId, PATIENTLY).toBeDefined();
-  edit('trial.yaml', (text) => text.replace('operators: [', `$&${findId()}, `));
-  server.allowMentions(`<@${user}>`);
-  await bot.interrupt();
-  await openTerminal(startBot.split('\n').at(-1), options, 'connected as');
-  enter('recover', 'rehearsal');
-  await expect.poll(readChannel, PATIENTLY).toContain('approval needed');
-  await openTerminal(approve, options, 'approved');
-  await expect.poll(readChannel, PATIENTLY).toMatch(RECOVERY_HEADLINE);
+  const withoutChannel = spawnSync('bash', ['-ec', startBot], { ...options, ...PATIENTLY, encoding: 'utf8' });
+  expect(withoutChannel).toMatchObject({ status: 2, stderr: expect.stringContaining('rehearsal.channels') });
+
+  const [channels] = findBlocks(`trial-${platform}`);
+  edit(CONFIG, (text) => text.replace(/channels:$/m, channels.replace(/C?\d{10,}/, channel)));
+  const readBot = await openTerminal(startBot, options, 'connected as');
+  await expect.poll(listMessages, PATIENTLY).not.toEqual([]);
+  const [alert] = listMessages();
+  expect(alert).toMatchObject({ channel, ephemeralTo: null });
+  expect(readCurrent(alert)).toContain(ALERT);
+
+  const press = async (label: string, isTarget: (card) => boolean): Promise<void> => {
+    const findCard = () => listMessages().find((card) => isTarget(card) && readCurrent(card).includes(`"${label}"`));
+    await expect.poll(findCard, PATIENTLY).toBeDefined();
+    server.click(user, findCard(), label);
+  };
+  expect(RESOLVED).toContain('incident resolved');
+  expect(BUTTONS).toEqual(['Plan recovery', 'Approve']);
+  for (const label of BUTTONS) await press(label, (card) => card === alert);
+  // Slack's test server confirms its dialog as part of the click. Discord asks in a message that only the user sees.
+  if (platform === 'discord') await press('Approve', ({ ephemeralTo }) => ephemeralTo === user);
+
+  await expect.poll(() => readCurrent(alert), PATIENTLY).toContain(RESOLVED);
+  const findReport = () => listMessages().find(({ files }) => files.length > 0);
+  await expect.poll(findReport, PATIENTLY).toBeDefined();
+  const report = findReport();
+  expect(report).toMatchObject(platform === 'slack' ? { thread: alert.ts } : { channel: alert.thread });
+  expect(report.files).toMatchObject([{ name: expect.stringMatching(/\.html$/) }]);
+  expect(Buffer.from(report.files[0].bytes).toString()).toMatch(/Impact.*What happened.*Fix/s);
+  expect(readBot().match(/^.*(?:warn|error).*$/gim)).toEqual([
+    expect.stringContaining('roles.operators'),
+    expect.stringContaining('roles.approvers'),
+  ]);
   expect(server.violations).toEqual([]);
 });

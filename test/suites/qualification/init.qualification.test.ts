@@ -191,12 +191,12 @@ test.each([
   await expectExit(0, workstation.run(`lockstep init ${args} --yes`));
 });
 
-test('a service without an agent or aliases passes a jump host as docs/setup.md describes', async () => {
+test('a service without an agent or aliases passes a jump host as docs/deployment.md describes', async () => {
   await expectExit(
     0,
     workstation.run(`lockstep init admin@${getAddress('m1')} --jump admin@m3 --yes --accept-new-host-keys`),
   );
-  const options = /`(restrict,port-forwarding[^`]*)`/.exec(requirePage('setup.md').text)?.[1];
+  const options = /`(restrict,port-forwarding[^`]*)`/.exec(requirePage('deployment.md').text)?.[1];
   const addUser =
     "useradd --home-dir /tmp/jump --password '*' jump && mkdir -p /tmp/jump/.ssh && cat > /tmp/jump/.ssh/authorized_keys";
   await lab.exec('m3', ['sh', '-c', addUser], `${options} ${workstation.read('lxd.key.pub')}`);
