@@ -22,6 +22,8 @@ export interface FileAttachment {
   readonly name: string;
   readonly mime: string;
   readonly bytes: Uint8Array;
+  /** Plain text to show with the file, on a platform where an upload is a message of its own. */
+  readonly caption?: string;
 }
 
 export interface RenderedMessage {

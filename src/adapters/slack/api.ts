@@ -10,6 +10,7 @@ import type { FileAttachment } from '../../ports/chat.ts';
 import type { Clock } from '../../ports/system.ts';
 import { isRecord } from '../../domain/common/json.ts';
 import { fetchResponse } from '../http/client.ts';
+import { escapeText } from './escape.ts';
 import { getString, type Json } from './json.ts';
 
 export interface SlackApi {
@@ -81,13 +82,17 @@ export function createApi(options: ApiOptions): SlackApi {
     async upload({ channel, thread }, files) {
       const uploads = files.map(({ name, bytes }) => ({ filename: name, title: name, file: Buffer.from(bytes) }));
       const destination = thread === null ? { channel_id: channel } : { channel_id: channel, thread_ts: thread };
+      const captions = files.flatMap(({ caption }) => caption ?? []);
+      const comment = captions.length === 0 ? {} : { initial_comment: escapeText(captions.join('\n')) };
       // The client timeout covers a whole request, including the file data, so each upload gets a client with a
       // size-based timeout.
       const uploader = new webApi.WebClient(botToken, {
         ...buildClientOptions(options),
         timeout: computeUploadTimeoutMs(files),
       });
-      await withRateLimit('files.uploadV2', () => uploader.filesUploadV2({ ...destination, file_uploads: uploads }));
+      await withRateLimit('files.uploadV2', () =>
+        uploader.filesUploadV2({ ...destination, ...comment, file_uploads: uploads }),
+      );
     },
     respond: (url, body) => withRateLimit('response_url', () => postResponse(url, body)),
   };

@@ -7,6 +7,7 @@ import { findApprovalRequest } from '../../domain/run/admission.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { isByLockstep, type TimelineEntry } from '../../domain/timeline/timeline.ts';
 import { omitNamedInstances } from '../../messages/cards/problem-lines.ts';
+import { formatTimelineSubject, TIMELINE_CARD } from '../../messages/cards/timeline.ts';
 import { formatImpact } from '../../messages/impact.ts';
 import type { FileAttachment, RenderedMessage } from '../../ports/chat.ts';
 import {
@@ -74,7 +75,8 @@ async function renderReportFiles(deps: RenderDeps, entry: TimelineEntry): Promis
   const entries = await deps.store.listTimeline({ incident: id, limit: MAX_FILE_ENTRIES });
   const subject = await loadReportSubject(deps, { kind: 'incident', name: id, cluster, incident, entries });
   const file = await renderExportFile({}, subject, 'html');
-  return file.ok ? [file.value] : [];
+  const caption = TIMELINE_CARD.report(formatTimelineSubject('incident', id));
+  return file.ok ? [{ ...file.value, caption }] : [];
 }
 
 function isAlertReminder({ says }: TimelineEntry): boolean {

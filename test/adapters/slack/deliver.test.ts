@@ -398,6 +398,15 @@ describe('a line with a file in a thread', () => {
     expect(fixture.server.violations).toEqual([]);
   });
 
+  test("shows the file's caption as plain text with the upload", async () => {
+    const fixture = await start();
+    const thread = await post(fixture);
+    const captioned = files.map((file) => ({ ...file, caption: 'Report for <!channel>' }));
+    await post(fixture, { ...CHANNEL, thread }, { ...line, files: captioned }, 'n2');
+    expect(listTexts(fixture, thread).at(-1)).toBe('Report for &lt;!channel&gt;');
+    expect(fixture.server.violations).toEqual([]);
+  });
+
   test('is not posted again after a failed upload, which the thread reports', async () => {
     const fixture = await start();
     const thread = await post(fixture);
