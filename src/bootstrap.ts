@@ -12,6 +12,7 @@ import { createTimers } from './adapters/system/timers.ts';
 import type { AppDeps, DoctorCheck, RunControl } from './app/context/deps.ts';
 import { createInbound, type HandleInbound } from './app/inbound/inbound.ts';
 import { buildCommandDocs } from './app/parser/help.ts';
+import { findNewAddress } from './app/routing/follow-channels.ts';
 import { withRunHistory } from './app/status/run-history.ts';
 import { checkApprovals } from './app/run/approvers.ts';
 import { createCardRenderer } from './app/run/render-card.ts';
@@ -121,6 +122,7 @@ export async function createLockstep(options: LockstepOptions): Promise<Result<L
     chats,
     webhook,
     onWebhookResult: (result) => recordWebhookResult(deps, result),
+    findNewAddress: (card) => findNewAddress(deps, card),
     present: cardRenderer,
     clock,
     timers,

@@ -35,6 +35,8 @@ export interface OutboxDeps {
   readonly webhook?: Webhook | undefined;
   /** Called after each attempt to deliver an event. */
   readonly onWebhookResult?: (result: DeliveryResult) => Promise<void>;
+  /** Returns where to post a card that its channel has refused, or null if it has no other place. */
+  readonly findNewAddress?: (card: Card) => Promise<Address | null>;
   readonly present: CardPresenter;
   readonly clock: Clock;
   readonly timers: Timers;
@@ -107,7 +109,17 @@ export function createDeliverer(deps: Omit<OutboxDeps, 'minEditMs'>, minEditMs: 
     const result = await send(card, chat, destination.address);
     if (result?.kind === 'delivered' && card.externalId === null && clock.monotonicMs() - startedAt >= SLOW_POST_MS)
       limits.pause(card, 0);
-    return recordResult(card, result);
+    // After any other failure, the post may have arrived, and only a retry in the same channel can find that out.
+    const isRefused = card.externalId === null && (result?.kind === 'blocked' || result?.kind === 'gone');
+    const address = isRefused ? ((await deps.findNewAddress?.(card)) ?? null) : null;
+    return address === null ? recordResult(card, result) : moveCard(card, address);
+  }
+
+  async function moveCard(card: Card, address: Address): Promise<NextAttempt> {
+    failed.delete(card.id);
+    log.info('card was refused, moving it to the current channel', { card: card.id, channel: address.channel });
+    await store.requeueCard(card.id, address);
+    return DONE;
   }
 
   /**

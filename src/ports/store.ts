@@ -322,13 +322,18 @@ export interface Store {
   pendingCards(): Promise<number>;
   /** Increments a card's revision without changing its run, for a button click that only re-renders the card. */
   touchCard(id: string): Promise<void>;
+  /**
+   * Queues a card that was never posted, and the cards of its thread, even if they were dropped. With `address`, they
+   * move there. A card that was posted is left unchanged.
+   */
+  requeueCard(id: string, address?: Address): Promise<void>;
   /** Records a successful delivery and resets `attempts` and `notBefore` to 0. Never lowers the delivered revision. */
   recordDelivery(input: {
     readonly card: string;
     readonly revision: number;
     readonly externalId: string;
   }): Promise<void>;
-  /** Records a failed delivery. A card marked as `gone` is never due again. */
+  /** Records a failed delivery. A card marked as `gone` is not due again unless it is requeued. */
   recordDeliveryFailure(input: {
     readonly card: string;
     readonly notBefore: number;

@@ -127,6 +127,22 @@ export function bumpCard(connection: Connection, id: string): void {
   connection.run('UPDATE card SET revision = revision + 1 WHERE id = ?', id);
 }
 
+/** Failed attempts count against a channel, so they are forgotten only if the channel changes. */
+export function requeueUnpostedCard(connection: Connection, id: string, address?: Card['address']): void {
+  const card = requireCard(connection, id);
+  if (card.externalId !== null) return;
+  const { channel, thread } = address ?? card.address;
+  const reset = card.address.channel === channel ? '' : ', attempts = 0, last_failure = NULL';
+  connection.run(
+    `WITH RECURSIVE family (id) AS (SELECT ? UNION SELECT card.id FROM card JOIN family ON card.parent = family.id)
+      UPDATE card SET channel = ?, thread = ?, revision = revision + 1, not_before = 0, gone_because = NULL${reset}
+      WHERE id IN family`,
+    id,
+    channel,
+    thread,
+  );
+}
+
 /**
  * Records that a card was delivered to the chat platform. A late acknowledgment never lowers the card's delivered
  * revision.

@@ -39,6 +39,7 @@ export const EMPTY_STORE: Store = {
   appendTimeline: rejectWrite,
   addCard: rejectWrite,
   touchCard: rejectWrite,
+  requeueCard: rejectWrite,
   recordDelivery: rejectWrite,
   recordDeliveryFailure: rejectWrite,
   claimDelivery: rejectWrite,

@@ -15,7 +15,7 @@ import {
   listCardsBySubject,
   listDueCards,
 } from './cards.ts';
-import { markDelivered, markDeliveryFailed } from './cards.ts';
+import { markDelivered, markDeliveryFailed, requeueUnpostedCard } from './cards.ts';
 import type { Connection } from './connection.ts';
 import { decideRun } from './decide.ts';
 import type { HeadFile } from './head-file.ts';
@@ -97,6 +97,7 @@ export function createStoreMethods(connection: Connection, headFile?: HeadFile):
     dueCards: (now) => read(() => listDueCards(connection, now)),
     pendingCards: () => read(() => countPendingCards(connection)),
     touchCard: (id) => commit(() => bumpCard(connection, id)),
+    requeueCard: (id, address) => commit(() => requeueUnpostedCard(connection, id, address)),
     recordDelivery: (input) => commit(() => markDelivered(connection, input)),
     recordDeliveryFailure: (input) => commit(() => markDeliveryFailed(connection, input)),
 

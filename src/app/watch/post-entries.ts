@@ -2,7 +2,6 @@
 import { canonicalJson } from '../../domain/common/canonical-json.ts';
 import { groupBy } from '../../domain/common/group-by.ts';
 import type { ClusterName } from '../../domain/common/ids.ts';
-import { CHATS } from '../../domain/common/person.ts';
 import { findLastCommand } from '../../domain/remediation/remediation-step.ts';
 import { formatNextCommand } from '../../domain/remediation/next-command.ts';
 import { type Incident, REOPEN_GRACE_MS } from '../../domain/incident/incident.ts';
@@ -21,15 +20,13 @@ const DEDUPE_WINDOW = 200;
 /** The most messages that one probe causes for one kind of finding. */
 const MAX_MESSAGES = 4;
 
-/** Returns the cluster's channels. Without any, it is the console if there is a webhook or no chat platform. */
+/** Returns the cluster's channels, or the console if it has none. */
 export function listNotificationAddresses(
-  { chats, webhook }: Pick<WatchDeps, 'chats' | 'webhook'>,
+  { chats }: Pick<WatchDeps, 'chats'>,
   cluster: ClusterConfig,
-): readonly Address[] {
-  const addresses = listChannelAddresses(chats, cluster);
-  if (addresses.length > 0 || (webhook === undefined && CHATS.some((platform) => chats.has(platform))))
-    return addresses;
-  return [{ platform: 'console', channel: 'console', user: null, thread: null }];
+): readonly [Address, ...Address[]] {
+  const [first, ...others] = listChannelAddresses(chats, cluster);
+  return [first ?? { platform: 'console', channel: 'console', user: null, thread: null }, ...others];
 }
 
 /** Gives the cluster's unresolved incident its cards, if the card of a shared outage has stood for it so far. */

@@ -1,6 +1,7 @@
 /** Publishes an alert: opens, joins or escalates the cluster's incident, and calls people if the alert is news. */
 import { formatFindingName } from '../../advice/finding-advice.ts';
 import type { ClusterName } from '../../domain/common/ids.ts';
+import { CHATS } from '../../domain/common/person.ts';
 import { listDownHosts } from '../../domain/diagnosis/health.ts';
 import { takeProblems } from '../../domain/incident/incident-record.ts';
 import { type Incident, type IncidentSeverity, isMoreSevere } from '../../domain/incident/incident.ts';
@@ -103,21 +104,21 @@ async function inheritAcknowledgment(
   await deps.store.changeIncident({ incident: id, change: { kind: 'acknowledge' }, attribution });
 }
 
-/** Opens, joins or reopens an incident. Returns null if the cluster has no channel to post it in. */
+/** Opens, joins or reopens an incident. A cluster without a channel gets one too, which is posted once it has a channel. */
 async function openIncident(
   deps: WatchDeps,
   cluster: ClusterConfig,
   details: IncidentDetails,
   { problems, shared }: Trouble,
-): Promise<Incident | null> {
-  const [primary, ...others] = listNotificationAddresses(deps, cluster);
-  if (primary === undefined) {
+): Promise<Incident> {
+  const addresses = listNotificationAddresses(deps, cluster);
+  const hasChat = CHATS.some((platform) => deps.chats.has(platform));
+  if (hasChat && addresses[0].platform === 'console' && deps.webhook === undefined) {
     deps.log.warn('monitoring detected a problem, but the cluster has no channel for alerts', {
       cluster: cluster.name,
     });
-    return null;
   }
-  const request = buildIncidentRequest(deps, cluster, details, ACTOR, [primary, ...others]);
+  const request = buildIncidentRequest(deps, cluster, details, ACTOR, addresses);
   const isGrouped = shared !== undefined && shared.lead !== cluster.name;
   const { kind, incident } = await deps.store.openIncident(
     isGrouped ? { ...request, card: null, mirrors: [] } : request,

@@ -8,6 +8,7 @@ import { computeProbeKey } from '../../adapters/console/protocol.ts';
 import { createHeartbeatReceiver } from '../../adapters/webhook/heartbeat.ts';
 import { createWebhook } from '../../adapters/webhook/http.ts';
 import { ensureConsoleCard } from '../../app/routing/card-link.ts';
+import { queueMissingCards } from '../../app/routing/follow-channels.ts';
 import { requireRunId } from '../../domain/common/ids.ts';
 import { createConsoleServer } from '../../adapters/console/server.ts';
 import { chooseDefaultName } from '../../adapters/console/session.ts';
@@ -150,6 +151,10 @@ export async function startService(options: ServiceOptions): Promise<Result<Serv
   closeRemovedClusters(lockstep.deps).catch((cause: unknown) =>
     log.error('failed to close removed clusters', {}, cause),
   );
+  const followChannels = (): void => {
+    queueMissingCards(lockstep.deps).catch((cause: unknown) => log.error('failed to queue missing cards', {}, cause));
+  };
+  followChannels();
   const watch = startWatch(lockstep.deps);
   const heartbeats = startHeartbeats(config, lockstep.deps, { watch, chats, stopping: stopping.signal });
   const schedule = { timers, log, signal: stopping.signal };
@@ -167,7 +172,10 @@ export async function startService(options: ServiceOptions): Promise<Result<Serv
     lockstep,
     chatsStarted,
     reconciled,
-    reconfigured: () => watch.reconfigured(),
+    reconfigured() {
+      watch.reconfigured();
+      followChannels();
+    },
     crashed: (error) => chats.some((chat) => chat.crashed?.(error) === true),
     stop() {
       stopped ??= (async () => {

@@ -26,6 +26,23 @@ export function cardContract(get: () => Store): void {
     expect(await get().findCard('c2')).toBeNull();
   });
 
+  test('requeues a dropped card with its nested thread, and leaves a posted card where it is', async () => {
+    await draftOnly();
+    for (const card of [aCard('c1'), aCard('c2', RUN_A, 'c1'), aCard('c3', RUN_A, 'c2')]) {
+      await get().addCard(card);
+      await get().recordDeliveryFailure({ card: card.id, notBefore: 0, gone: true, reason: 'no such channel' });
+    }
+    await get().addCard(aCard('posted'));
+    await get().recordDelivery({ card: 'posted', revision: 1, externalId: 'x1' });
+    await get().requeueCard('c1');
+    expect(await get().findCard('c1')).toMatchObject({ attempts: 1 });
+    const address = { ...ADDRESS, channel: 'there' };
+    for (const id of ['c1', 'posted']) await get().requeueCard(id, address);
+    const moved = ['c1', 'c2', 'c3'].map((id) => ({ id, address, attempts: 0, lastFailure: null }));
+    expect(await get().dueCards(T0)).toMatchObject(moved);
+    expect(await get().findCard('posted')).toMatchObject({ address: ADDRESS, revision: 1 });
+  });
+
   test('ignores a card that is added a second time', async () => {
     await draftOnly();
     await get().addCard(aCard('c1'));

@@ -1,0 +1,99 @@
+/**
+ * Brings the cards that were never posted to their cluster's current channel.
+ *
+ * Invariant: a card changes its channel only in the outbox, after the old channel has refused it. A post that is in
+ * progress, or whose response was lost, is therefore not repeated in another channel.
+ */
+import { assertNever } from '../../domain/common/assert-never.ts';
+import type { ClusterName } from '../../domain/common/ids.ts';
+import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
+import { OPEN_STATES } from '../../domain/run/run.ts';
+import type { Address } from '../../ports/chat.ts';
+import type { Card, CardSubject, Store } from '../../ports/store.ts';
+import { findCluster } from '../context/cluster-lookup.ts';
+import type { AppDeps } from '../context/deps.ts';
+import { listChannelAddresses } from './card-addresses.ts';
+
+type Deps = Pick<AppDeps, 'store' | 'clusters' | 'chats' | 'outbox'>;
+
+/** Returns the cluster's channel on the card's platform, unless the card's subject already has a card there. */
+export async function findNewAddress(deps: Deps, card: Card): Promise<Address | null> {
+  if (!isUnpostedRoot(card)) return null;
+  const cluster = findCluster(deps, (await findClusterName(deps.store, card.subject)) ?? '');
+  if (cluster === undefined) return null;
+  const address = listChannelAddresses(deps.chats, cluster).find(({ platform }) => platform === card.address.platform);
+  if (address === undefined) return null;
+  return findCardIn(await deps.store.listCards(card.subject), address) === undefined ? address : null;
+}
+
+/**
+ * Call it at the start and after a reload. Retries the unposted cards of unresolved incidents and open runs, and adds
+ * their cards on each platform on which they have none.
+ */
+export async function queueMissingCards(deps: Deps): Promise<void> {
+  for (const cluster of deps.clusters) await queueClusterCards(deps, cluster);
+  deps.outbox.kick();
+}
+
+async function queueClusterCards({ store, chats }: Deps, cluster: ClusterConfig): Promise<void> {
+  const addresses = listChannelAddresses(chats, cluster);
+  if (addresses.length === 0) return;
+  const incident = await store.findOpenIncident(cluster.name);
+  if (incident !== null) {
+    await queueCards(store, { kind: 'incident', incident: incident.id }, { id: incident.id, addresses, parents: [] });
+    // Reminders, and the mentions after a shared outage, are posted outside the incident's thread.
+    for (const { sequence } of await store.listTimeline({ incident: incident.id, kind: 'watch-said' }))
+      await retryUnposted(store, await store.listCards({ kind: 'timeline-entry', sequence }));
+  }
+  for (const run of await store.listRuns({ cluster: cluster.name, states: OPEN_STATES })) {
+    const parents = run.incident === null ? [] : await store.listCards({ kind: 'incident', incident: run.incident });
+    await queueCards(store, { kind: 'run', run: run.id }, { id: run.id, addresses, parents });
+  }
+}
+
+interface Placement {
+  /** The ID of the incident or run. A new card's ID is derived from it, so that concurrent calls add one card. */
+  readonly id: string;
+  readonly addresses: readonly Address[];
+  /** A new card goes into the thread of the one in its channel. */
+  readonly parents: readonly Card[];
+}
+
+async function queueCards(store: Store, subject: CardSubject, { id, addresses, parents }: Placement): Promise<void> {
+  const cards = await store.listCards(subject);
+  // An incident without any card is shown by the card of a shared outage.
+  if (cards.length === 0) return;
+  await retryUnposted(store, cards);
+  for (const address of addresses) {
+    if (cards.some((card) => card.address.platform === address.platform && card.address.user === null)) continue;
+    const parent = findCardIn(parents, address)?.id ?? null;
+    await store.addCard({ id: `${id}-${address.platform}`, subject, address, parent });
+  }
+}
+
+async function retryUnposted(store: Store, cards: readonly Card[]): Promise<void> {
+  for (const { id } of cards.filter(isUnpostedRoot)) await store.requeueCard(id);
+}
+
+function isUnpostedRoot({ externalId, parent, address }: Card): boolean {
+  return externalId === null && parent === null && address.user === null;
+}
+
+function findCardIn(cards: readonly Card[], { platform, channel }: Address): Card | undefined {
+  return cards.find(
+    ({ address }) => address.platform === platform && address.channel === channel && address.user === null,
+  );
+}
+
+async function findClusterName(store: Store, subject: CardSubject): Promise<ClusterName | null> {
+  switch (subject.kind) {
+    case 'run':
+      return (await store.findRun(subject.run))?.cluster ?? null;
+    case 'incident':
+      return (await store.findIncident(subject.incident))?.cluster ?? null;
+    case 'timeline-entry':
+      return (await store.findTimelineEntry(subject.sequence))?.cluster ?? null;
+    default:
+      return assertNever(subject);
+  }
+}
