@@ -79,5 +79,5 @@ export const DEMO_RESULTS = {
 };
 
 export function formatTryItHint(command: string): string {
-  return `Next: run "${command}" to try a simulated cluster yourself.`;
+  return `Next: try it yourself with "${command}", or in chat with the trial in docs/setup.md.`;
 }

@@ -198,7 +198,7 @@ export const INIT_MESSAGES = {
   ],
   running: (command: string) => `$ ${command}`,
   proxyNote: () =>
-    'Note: Lockstep passes the jump host or proxy with your own SSH settings and keys. A service needs its own (see docs/setup.md).',
+    'Note: Lockstep passes the jump host or proxy with your own SSH settings and keys. A service needs its own (see docs/deployment.md).',
   addMembers: (path: string) => `Note: ${path} lacks these members. Add them under "members:":`,
   next: (step: string) => `Next: ${step}`,
   incomplete: (failed: number, total: number, command: string) =>

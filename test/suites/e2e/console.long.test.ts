@@ -50,6 +50,7 @@ describe.skipIf(process.platform !== 'linux')('the console with a simulated clus
     const result = await run(['demo', '--data', home.path]);
     expect(result.code, result.stdout.slice(-2000) + result.stderr).toBe(0);
     expect(result.stdout).toContain('is healthy again');
+    expect(result.stdout).toMatch(/trial\s+in\s+\S*docs\/setup\.md\.\s*$/);
     const [answer] = result.stdout.split('> explain rehearsal')[1].replace(/\s+/g, ' ').split('──');
     expect(answer).toMatch(/Version skew .* 402 .* exits at every start, .* API is down .* Now: .* Evidence/);
     expect(result.stdout).not.toMatch(/Press any key|\.png/);
