@@ -52,7 +52,7 @@ describe.skipIf(process.platform !== 'linux')('the console with a simulated clus
     expect(result.stdout).toContain('is healthy again');
     expect(result.stdout).toMatch(/trial\s+in\s+\S*docs\/setup\.md\.\s*$/);
     const [answer] = result.stdout.split('> explain rehearsal')[1].replace(/\s+/g, ' ').split('──');
-    expect(answer).toMatch(/Version skew .* 402 .* exits at every start, .* API is down .* Now: .* Evidence/);
+    expect(answer).toMatch(/Version skew .* 402\b.* exits at every start, .* API is down .* Now: .* Evidence/);
     expect(result.stdout).not.toMatch(/Press any key|\.png/);
     expect(result.stdout.split('> timeline')[1].replace(/\s+/g, ' ')).toMatch(
       /alice asked to recover the cluster.*rolled back after the upgrade.* bob approved the plan to recover the cluster.* alice resolved/,

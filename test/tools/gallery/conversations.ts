@@ -65,12 +65,13 @@ export const DOWNGRADE: Conversation = {
   id: 'conversation-downgrade',
   title: 'All members are downgraded',
   platforms: { ada: 'slack', ben: 'slack' },
-  async play({ team, ada, run }) {
+  async play({ team, ada, run, keepScreens }) {
     const { names, builds, world } = team.actions;
     await team.breakCluster(
       (actions) => actions.refresh(names, builds.lower.revision),
       () => world.state.members.every(({ unit }) => unit.restarts >= 2),
     );
+    keepScreens();
     await ada.press(ACKNOWLEDGE_BUTTON);
     await ada.note(NOTE);
     await run('recover prod', 'rolled back after the upgrade');
