@@ -4,9 +4,8 @@
  * Invariant: a call is answered only by what a person does after it. That is an acknowledgment, or the request, approval
  * or resumption of a run that repairs the outage.
  */
-import { declaresDead } from '../../domain/common/operation-names.ts';
-import { isRecovery } from '../../domain/common/strategy-names.ts';
 import type { Incident } from '../../domain/incident/incident.ts';
+import { isRepair } from '../../domain/plan/plan.ts';
 import { isDeferred, type Run } from '../../domain/run/run.ts';
 import { isByLockstep, type TimelineEntry } from '../../domain/timeline/timeline.ts';
 import type { Store } from '../../ports/store.ts';
@@ -37,8 +36,7 @@ function isCall({ kind, run, says = [] }: TimelineEntry): boolean {
 }
 
 function repairsOutage(run: Run): boolean {
-  if (isDeferred(run)) return false;
-  return run.plan.isRepair === true || isRecovery(run.strategy) || declaresDead(run.strategy);
+  return !isDeferred(run) && isRepair(run.plan);
 }
 
 async function hasDecisionAfter(store: Store, { id }: Run, { sequence }: TimelineEntry): Promise<boolean> {

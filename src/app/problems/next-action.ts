@@ -4,7 +4,7 @@ import type { ClusterName } from '../../domain/common/ids.ts';
 import { getPackaging } from '../../domain/observation/packaging.ts';
 import { cannotWaitForRun, hasShellCommands } from '../../domain/remediation/remediation-step.ts';
 import type { Triage } from '../../domain/remediation/triage.ts';
-import type { Run } from '../../domain/run/run.ts';
+import { type Run, toActiveRun } from '../../domain/run/run.ts';
 import { INCIDENT_CARD } from '../../messages/cards/incident.ts';
 import { formatBriefStep, formatStepTitle, listLaterStepTitles } from '../../messages/remediation-steps.ts';
 import type { StoredRecord } from './stored-record.ts';
@@ -16,7 +16,7 @@ export function findNextAction(cluster: ClusterName, triage: Triage, run: Run | 
   const [command] = commandsAfterStatus(cluster, triage);
   if (step === undefined || step.isOptional || command === undefined) return undefined;
   const started = run?.state === 'paused' || run?.state === 'running' ? run : null;
-  if (started !== null && !cannotWaitForRun(step, started)) {
+  if (started !== null && !cannotWaitForRun(step, toActiveRun(started))) {
     const later = step.action === 'reach-host' ? [formatStepTitle(step, pkg)] : [];
     return { title: INCIDENT_CARD.followRun(started), command: `runs ${started.id}`, later };
   }

@@ -5,7 +5,7 @@
  */
 import type { ClusterName, IncidentId, MemberName, RunId } from '../common/ids.ts';
 import { declaresDead, type RunType } from '../common/operation-names.ts';
-import { isBreakGlass, type Strategy } from '../common/strategy-names.ts';
+import { isBreakGlass, isRecovery, type Strategy } from '../common/strategy-names.ts';
 import type { HasPackaging } from '../observation/packaging.ts';
 import { isOlderRelease } from '../observation/release.ts';
 import type { Baseline } from './baseline.ts';
@@ -129,4 +129,9 @@ export function listSkippedMembers({ givenUp, operation }: Plan): readonly Membe
 
 export function findDowngradeWarning({ warnings }: Plan): DowngradeWarning | undefined {
   return warnings.filter((one) => typeof one !== 'string').find((one) => one.code === 'downgrade-unheld');
+}
+
+/** Whether the plan is meant to end an outage, unlike planned work. */
+export function isRepair(plan: Plan): boolean {
+  return plan.isRepair === true || isRecovery(plan.strategy) || declaresDead(plan.strategy);
 }

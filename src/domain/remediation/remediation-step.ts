@@ -1,6 +1,6 @@
 /** One step of a cluster's remediation list. `src/advice` builds and orders the list. */
-import { declaresDead } from '../common/operation-names.ts';
 import type { MemberName } from '../common/ids.ts';
+import { declaresDead } from '../common/operation-names.ts';
 import { type FindingKind, getFindingTraits } from '../finding/finding-kinds.ts';
 import { type Finding, risksSecondCopy } from '../finding/finding.ts';
 import type { ActiveRun, NextCommand } from '../plan/actions.ts';
@@ -104,21 +104,37 @@ export interface RefusalAdvice {
   readonly remediation?: readonly RemediationStep[];
 }
 
-/** Fencing a host, stopping a second copy and bringing back a host come before a run that has started. */
-export function cannotWaitForRun(step: RemediationStep, run: Pick<ActiveRun, 'strategy'>): boolean {
+type StartedRun = Pick<ActiveRun, 'strategy' | 'isPaused'>;
+
+/** Fencing a host, stopping a second copy and repairing what the run depends on come before a run that has started. */
+export function cannotWaitForRun(step: RemediationStep, run: StartedRun): boolean {
   return (
     step.findings.some((finding) => finding.kind === 'dead-member-running' || risksSecondCopy(finding)) ||
-    reachesLostHost(step, run)
+    repairsInfrastructure(step, run)
   );
 }
 
-/** A reboot takes hosts down on purpose, and those that a run declares dead must stay off. */
-export function reachesLostHost(
-  { action, findings }: RemediationStep,
-  { strategy }: Pick<ActiveRun, 'strategy'>,
-): boolean {
-  if (action !== 'reach-host' || strategy === 'reboot' || declaresDead(strategy)) return false;
-  return findings.some(({ kind, says }) => kind === 'member-unreachable' && says.down?.[0] !== undefined);
+/** These can include a restart or a reboot by hand, which is safe only while no run is executing. */
+const HOST_REPAIRS: ReadonlySet<RemediationAction> = new Set([
+  'free-disk-space',
+  'repair-disk',
+  'fix-storage-pool',
+  'sync-clocks',
+  'restore-address',
+  'fix-name-resolution',
+]);
+
+/** Whether the step repairs a host, its storage or the network. The run has not broken those, and may be waiting for them. */
+export function repairsInfrastructure({ action, findings }: RemediationStep, run: StartedRun): boolean {
+  // The hosts that a run declares dead must stay off and disconnected.
+  if (declaresDead(run.strategy)) return false;
+  if (action === 'open-cluster-port') return true;
+  if (action === 'reach-host') return run.strategy !== 'reboot' && findings.some(showsLostHost);
+  return run.isPaused && (HOST_REPAIRS.has(action) || findings.some(({ kind }) => kind === 'space-low'));
+}
+
+function showsLostHost({ kind, says }: Finding): boolean {
+  return kind === 'member-unreachable' && says.down?.[0] !== undefined;
 }
 
 /** A step that says to wait has its commands only for the case that the problem lasts. */

@@ -8,6 +8,7 @@ import { listEarlierRuns } from '../../domain/incident/post-mortem.ts';
 import { listProblemSeries, type ProblemSeries } from '../../domain/incident/problem-series.ts';
 import type { ReportSubject } from '../../domain/incident/report-subject.ts';
 import { buildSwimlanes, isDowntime, isLastSeenDown, type Swimlane } from '../../domain/incident/swimlanes.ts';
+import { isRepair } from '../../domain/plan/plan.ts';
 import { getEntryPayloads } from '../../domain/run/legacy-timeline-text.ts';
 import type { Run, RunState } from '../../domain/run/run.ts';
 import { MINUTE_MS } from '../../domain/time/units.ts';
@@ -21,7 +22,7 @@ interface Context {
   readonly subject: ReportSubject;
   readonly incident: Incident;
   readonly problems: readonly ProblemSeries[];
-  /** The runs that are in progress, or have run during the incident. */
+  /** The runs that have run during the incident, and the repairs that wait for their start. */
   readonly runs: readonly Run[];
   readonly formatTime: (at: number) => string;
 }
@@ -36,8 +37,8 @@ export function listFixes(
   incident: Incident,
   formatTime: Context['formatTime'],
 ): readonly TimedText[] {
-  const runs = subject.runs.filter(
-    ({ startedAt, endedAt }) => endedAt === null || (startedAt !== null && endedAt >= incident.opened.at),
+  const runs = subject.runs.filter(({ startedAt, endedAt, plan }) =>
+    startedAt === null ? endedAt === null && isRepair(plan) : (endedAt ?? Infinity) >= incident.opened.at,
   );
   const context = { subject, incident, problems: listProblemSeries(subject), runs, formatTime };
   return [

@@ -133,22 +133,26 @@ test('the incident of a host that does not return from its reboot leads to the p
   expect(report).not.toContain('fixed nothing');
 });
 
-test('a host that is lost during a restart comes before the run, on its card and in status', async () => {
+test.each([
+  ['power loss', 'm3 is down', 'Check the power and network of m3', 'Check the power and network of m3'],
+  ['firewall', 'm3 is cut off from m1 and m2', 'Restore the cluster network on m3', 'Make the cluster port'],
+])('after a %s during a restart, its repair comes before the run', async (fault, headline, cardStep, statusStep) => {
   const team = await startTeam('prod');
   const site = team.sites.prod;
   await team.type('Ada', 'restart prod');
   const approval = team.type('Ben', 'approve');
   while (!team.messages.some(({ summary }) => /step \d of/.test(summary))) await setImmediate();
-  injectFault(site, site.member('m3'), 'power loss');
+  injectFault(site, site.member('m3'), fault);
   await approval;
   await team.watch(5);
 
-  const card = listTopLevel(team.messages).find(({ summary }) => summary === 'prod: m3 is down');
-  expect(card.text).toMatch(/Now: Check the power and network of m3\. Then open the paused run r\w+ \(restart\)/);
+  const card = listTopLevel(team.messages).find(({ summary }) => summary === `prod: ${headline}`);
+  expect(card.text.replaceAll(/\s+/g, ' ')).toMatch(new RegExp(`Now: ${cardStep}.*\\. Then open the paused run`));
+  expect(listReplies(team.messages).find(({ text }) => text.includes('Detected')).text).toContain(`Now: ${statusStep}`);
   const pauses = listReplies(team.messages).filter(({ summary }) => summary.includes('paused'));
   expect(pauses.map(({ mentions }) => mentions)).toEqual([[]]);
   const status = listTopLevel(await team.type('Ada', 'status prod')).at(-1);
-  expect(status.text.match(/Now:.*/g)).toEqual([expect.stringContaining('Check the power and network of m3')]);
+  expect(status.text.match(/Now:.*/g)).toEqual([expect.stringContaining(statusStep)]);
 });
 
 test('instances that keep running get no reply of their own', async () => {
@@ -187,4 +191,16 @@ test('an evacuated host that is switched off says who may be working on it, and 
   repairHost(site, site.member('m2'));
   await team.watch(4);
   expect(card.text.replaceAll(/\s+/g, ' ')).toMatch(/The outage is over\..*Still open: m2 is evacuated/);
+});
+
+test('planned work that awaits approval is no fix in a report', async () => {
+  const { team, repair } = await startOutage(['m3', 'crash']);
+  repair('m3');
+  await team.watch(1);
+  await team.type('Ada', 'incident open prod "Slow launches"');
+  await team.type('Ada', 'reboot prod m2');
+
+  const [summary] = (await team.readReport((await team.listIncidents()).at(-1))).split('<details>');
+  expect(await team.store.listRuns({})).toMatchObject([{ state: 'awaiting-approval' }]);
+  expect(summary).not.toContain('reboot');
 });
