@@ -1,5 +1,6 @@
 /** The summary of a report is true for every course of an incident, and the folded part has the rest. */
 import { describe, expect, test } from 'vitest';
+import { EMPTY_INCIDENT_RECORD } from '../../src/domain/incident/incident-record.ts';
 import type { Incident } from '../../src/domain/incident/incident.ts';
 import type { ReportSubject } from '../../src/domain/incident/report-subject.ts';
 import { toInstanceGroup, type InstanceImpact } from '../../src/domain/cluster/impact.ts';
@@ -212,6 +213,22 @@ describe('the summary', () => {
     expect(readSentences(events, ended)['Fix']).toMatch(/^- The problem ended at 01:21\.\n- No repair was recorded\./);
     const note: Event = [8, { kind: 'note', actor: CAROL, text: 'Replaced the switch' }];
     expect(readSentences([...events, note], ended)['Fix']).not.toContain('No repair');
+  });
+
+  test('finds no outage of the API if one member stops shortly before its problem is known', () => {
+    const problem = { kind: 'daemon-down', member: 'm2', subject: null, wasAlert: true, title: 'LXD is stopped on m2' };
+    const problems = [{ ...problem, from: atMinute(5), titledAt: atMinute(5), end: null }];
+    const toEntry = (minute: number, entry: Partial<TimelineEntry>, sequence: number) =>
+      anEntry({ sequence, happenedAt: atMinute(minute), recordedAt: atMinute(minute), ...entry });
+    const subject = aSubject([toEntry(4, aState('m2', 'stopped', 3), 3), toEntry(5, OPENED[1], 4)], {
+      kind: 'incident',
+      incident: { ...buildSampleIncident(), ...UNRESOLVED },
+      members: ['m1', 'm2'],
+      states: [toEntry(0, aState('m1', 'serving'), 1), toEntry(0, aState('m2', 'serving'), 2)],
+      record: { ...EMPTY_INCIDENT_RECORD, problems },
+      madeAt: atMinute(10),
+    });
+    expect(readSummary(renderReport(subject, 'md'))).toContain('Monitoring saw no outage of the cluster API.');
   });
 
   test('tells a problem that returns once', () => {

@@ -98,7 +98,9 @@ function buildSwimlane(
     const next = changes[at + 1];
     const to = Math.min(next?.happenedAt ?? range.to, range.to);
     if (to < range.from || (to === range.from && happenedAt < range.from)) continue;
-    const from = happenedAt >= range.from ? happenedAt : Math.min(to, Math.max(range.from, onset ?? range.from));
+    // Older downtime counts from the onset. A member that was online stays so, or another's early stop would look like a full outage.
+    const countedFrom = isDownState(state) ? Math.max(range.from, onset ?? range.from) : range.from;
+    const from = happenedAt >= range.from ? happenedAt : Math.min(to, countedFrom);
     // An incident's range begins with the probe that found the fault, and the probe before that bounds its start.
     const bound = kind === 'incident' && happenedAt >= range.from ? Number.NEGATIVE_INFINITY : range.from;
     const known = Math.min(segments.at(-1)?.from ?? bound, kind === 'incident' ? bound : Infinity);

@@ -222,9 +222,11 @@ function listIncidentEnd({ subject, incident, problems, runs, formatTime }: Cont
 }
 
 /** Says so if problems have gone away, and neither a run nor a person tells why. */
-function listUnknownRepair({ subject, problems, runs }: Context): readonly TimedText[] {
+function listUnknownRepair({ subject, incident, problems, runs }: Context): readonly TimedText[] {
   const ends = problems.flatMap(({ last: { end } }) => (end?.reason === 'cleared' ? end.at : []));
-  const hasWords = selectNotes(subject).notes.length > 0 || findEndWords(subject, 'resolved') !== null;
+  const isExplained = (state: 'mitigated' | 'resolved'): boolean =>
+    incident[state]?.by !== 'lockstep' && findEndWords(subject, state) !== null;
+  const hasWords = selectNotes(subject).notes.length > 0 || isExplained('mitigated') || isExplained('resolved');
   if (ends.length === 0 || runs.length > 0 || hasWords) return [];
   return [{ at: ends.reduce((latest, at) => Math.max(latest, at)), text: 'No repair was recorded.' }];
 }

@@ -54,6 +54,7 @@ test('a lost quorum that stopped daemons explain is in the JSON and in explain, 
   const [incident] = await team.listIncidents();
   const [summary] = (await team.readReport(incident)).split('<details>');
   expect(summary).not.toContain('The database has no quorum');
+  expect(summary).toContain('No repair was recorded.');
 });
 
 test('a second fault is one reply in the thread, which calls people and names the instances', async () => {
