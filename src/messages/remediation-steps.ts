@@ -90,11 +90,13 @@ const TITLES_BY_FINDING: Partial<Record<RemediationAction, Partial<Record<Findin
 };
 
 /** A member can have several pools with different faults, so these titles name the pool. */
-function findStorageTitle({ kind, says, members }: Finding): string | undefined {
+function findStorageTitle({ kind, says, members, severity }: Finding): string | undefined {
   const on = `on ${listTruncated(members)}`;
   // Deleting data fails in a thin pool that is full.
-  if (kind === 'space-low' && says.thin !== undefined)
-    return `Enlarge storage pool ${listTruncated(says.pools.map(formatReported))} ${on}`;
+  if (kind === 'space-low' && says.thin !== undefined) {
+    const order = severity === 'critical' ? ' before you delete anything' : '';
+    return `Enlarge storage pool ${listTruncated(says.pools.map(formatReported))} ${on}${order}`;
+  }
   if (kind !== 'pool-unavailable' || !('failure' in says)) return undefined;
   const pool = `storage pool ${formatReported(says.pool)} ${on}`;
   return says.failure.of === 'volumes' ? `Repair the read-only volumes in ${pool}` : `Repair ${pool}`;
@@ -264,8 +266,9 @@ export function listLaterStepTitles(steps: readonly RemediationStep[], pkg: Pack
 }
 
 /** Names the step after the first, as in `Then check the host and network of m2.` The card moves on as steps are done. */
-export function formatLaterSteps([title]: readonly string[]): string | null {
-  return title === undefined ? null : `Then ${lowercaseFirst(title)}.`;
+export function formatLaterSteps([title, ...others]: readonly string[]): string | null {
+  if (title === undefined) return null;
+  return `Then ${lowercaseFirst(title)}${others.length === 0 ? '' : `, and ${plural(others.length, 'more step')}`}.`;
 }
 
 function getNeedLabels(pkg: Packaging): Readonly<Record<Need, string>> {

@@ -12,8 +12,9 @@ import { planData, planMessage, type PlanView } from '../../chat/views/plan.ts';
 import { runData, runMessage } from '../../chat/views/run.ts';
 import { assertNever } from '../../domain/common/assert-never.ts';
 import type { Platform } from '../../domain/common/person.ts';
-import { listOpenProblems, selectProblems } from '../../domain/incident/incident-record.ts';
+import { type IncidentRecord, listOpenProblems, selectProblems } from '../../domain/incident/incident-record.ts';
 import type { Incident } from '../../domain/incident/incident.ts';
+import { isRepair } from '../../domain/plan/plan.ts';
 import { requiresBreakGlass } from '../../domain/plan/plan.ts';
 import { findClosedWindow, getApprovalTerms, listRemainingApprovers } from '../../domain/policy/policy.ts';
 import { findApprovalRequest } from '../../domain/run/admission.ts';
@@ -110,14 +111,19 @@ function buildIncidentCardActions(
     ]);
   }
   const line = next ?? `status ${cluster}`;
-  const isRepair = !READING_COMMANDS.test(line);
+  const plansRepair = !READING_COMMANDS.test(line);
   const main: CommandButton = {
     label: next === undefined ? 'Status' : getCommandLabel(next),
     line,
-    style: isRepair || (next !== undefined && state !== 'open') ? 'primary' : 'plain',
+    style: plansRepair || (next !== undefined && state !== 'open') ? 'primary' : 'plain',
   };
   const stateActions = listStateButtons(incident, { hasAlert }).map((button) =>
-    buildIncidentAction(deps.tokenKey, incident, button, button === 'acknowledge' && !isRepair ? 'primary' : 'plain'),
+    buildIncidentAction(
+      deps.tokenKey,
+      incident,
+      button,
+      button === 'acknowledge' && !plansRepair ? 'primary' : 'plain',
+    ),
   );
   return [...stateActions, ...buildCommandActions(deps.tokenKey, [main])];
 }
@@ -165,17 +171,23 @@ async function findOutageTitle({ store }: RenderDeps, { incident, cluster }: Run
  * While a recovery is active, the incident card shows that run's buttons, so that the next action is always on one
  * card.
  */
+/** On the card of an outage, planned work that has not started would be taken for its repair. */
+function belongsOnCard({ state, startedAt, plan }: Run, { problems }: IncidentRecord): boolean {
+  if (isEnded(state)) return false;
+  return startedAt !== null || isRepair(plan) || !problems.some(({ wasAlert }) => wasAlert);
+}
+
 async function loadIncidentView(deps: RenderDeps, incident: Incident, platform: Platform): Promise<IncidentView> {
   const { store } = deps;
   const newest = incident.runs.at(-1);
   const newestRun = newest === undefined ? null : await store.findRun(newest);
-  const run = newestRun === null || isEnded(newestRun.state) ? null : newestRun;
+  const owned = await loadIncidentRecord(store, incident);
+  const run = newestRun !== null && belongsOnCard(newestRun, owned) ? newestRun : null;
   const { record, members: snapshot, ...stored } = await loadRecord(store, incident.cluster);
   // A run that has brought LXD back has changed what the last probe found. Its verification is the next probe.
   const isOutdated = ((newestRun && findDaemonBackTime(newestRun)) ?? 0) > (snapshot?.at ?? 0);
   const probe = isOutdated || incident.state === 'resolved' ? null : snapshot;
   const next = probe === null || run !== null ? undefined : stored.next;
-  const owned = await loadIncidentRecord(store, incident);
   const outage = probe === null ? undefined : await findOngoingOutage(store, incident.cluster);
   // A console prints the run's own approval card directly below.
   const isRepeated = platform === 'console' && run !== null && isPending(run);

@@ -46,14 +46,15 @@ export const INCIDENT_CARD = {
     titles.length === 1
       ? [`What was wrong: ${toSentence(titles.join())}`]
       : ['What was wrong:', ...titles.map((title) => `• ${title}`)],
-  footnote: ({ id, severity, lead, state }: Incident, run: string | null, openedAt: string) =>
-    `${run === null ? '' : `Run ${run} · `}Incident ${id} · severity ${severity} · opened ${openedAt}${formatLead(lead, state)}`,
+  footnote: (incident: Incident, run: string | null, openedAt: string) =>
+    `${run === null ? '' : `Run ${run} · `}Incident ${incident.id} · severity ${incident.severity} · opened ${openedAt}${formatLead(incident)}`,
   none: (severity: string | null) => `No ${severity === null ? '' : `${severity} `}incidents have been recorded.`,
   columns: () => ['incident', 'cluster', 'state', 'severity', 'opened', 'lead', 'title'],
 } as const;
 
-function formatLead(lead: string | null, state: Incident['state']): string {
-  if (lead !== null) return ` · led by ${toDisplayName(lead)}`;
+function formatLead({ lead, state, acknowledged }: Incident): string {
+  const isCalledAgain = state === 'open' && acknowledged !== null;
+  if (lead !== null) return ` · led by ${toDisplayName(lead)}${isCalledAgain ? ' · new alert' : ''}`;
   return state === 'resolved' ? '' : ' · unassigned';
 }
 

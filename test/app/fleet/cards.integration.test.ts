@@ -58,12 +58,13 @@ test('a lost quorum that stopped daemons explain is in the JSON and in explain, 
 });
 
 test('a second fault is one reply in the thread, which calls people and names the instances', async () => {
-  const { team, harm } = await startOutage(['m2', 'power loss']);
+  const { team, harm, card } = await startOutage(['m2', 'power loss']);
   await team.type('Ada', 'incident ack prod');
 
   harm('m3', 'crash');
   const posted = await team.watch(3);
 
+  expect(card.text).toContain('led by Ada · new alert');
   expect(listReplies(posted)).toEqual(listCalls(posted));
   expect(listCalls(posted).map(({ text }) => text)).toEqual([
     expect.stringMatching(
@@ -194,14 +195,16 @@ test('an evacuated host that is switched off says who may be working on it, and 
   expect(card.text.replaceAll(/\s+/g, ' ')).toMatch(/The outage is over\..*Still open: m2 is evacuated/);
 });
 
-test('planned work that awaits approval is no fix in a report', async () => {
-  const { team, repair } = await startOutage(['m3', 'crash']);
-  repair('m3');
+test('planned work that awaits approval is neither on the card of an outage nor a fix in its report', async () => {
+  const team = await startTeam('prod');
+  team.sites.prod.poolFreeGib.m3 = 0;
+  const [card] = listCalls(await team.watch(6));
+  await team.type('Ada', 'restart prod m2');
   await team.watch(1);
-  await team.type('Ada', 'incident open prod "Slow launches"');
-  await team.type('Ada', 'reboot prod m2');
 
+  expect(card.summary).toBe('prod: Storage pool local is full on m3');
+  expect(card.text).toContain('Now: Delete snapshots');
   const [summary] = (await team.readReport((await team.listIncidents()).at(-1))).split('<details>');
   expect(await team.store.listRuns({})).toMatchObject([{ state: 'awaiting-approval' }]);
-  expect(summary).not.toContain('reboot');
+  expect(summary).not.toContain('asked to');
 });
