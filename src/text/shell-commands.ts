@@ -436,9 +436,14 @@ export function formatRestoreBackupCommand(run: string, pkg: Packaging): string 
   return `sudo sh -c '${names}; ${isUnused}; ${isAlive}; ${check} || { ${refuse}; }; ${restore} && { ${clearFailure}; }'`;
 }
 
-/** Writes the same statement as the step `defer-healing`, and never replaces another patch file. */
+/**
+ * Writes the same statement as the step `defer-healing`, and never replaces another patch file. It succeeds if that very
+ * file exists, because two steps of one repair can both begin with it.
+ */
 export function formatDeferHealingCommand(pkg: Packaging): string {
-  return `printf '%s\\n' '-- lockstep manual' "UPDATE nodes SET heartbeat=datetime('now','+5 minutes') WHERE address NOT LIKE '%:1' AND EXISTS (SELECT 1 FROM config WHERE key='cluster.healing_threshold' AND CAST(value AS INTEGER)>0);" | sudo dd status=none conv=excl of=${pkg.dataDir}/database/patch.global.sql`;
+  const print = `printf '%s\\n' '-- lockstep manual' "UPDATE nodes SET heartbeat=datetime('now','+5 minutes') WHERE address NOT LIKE '%:1' AND EXISTS (SELECT 1 FROM config WHERE key='cluster.healing_threshold' AND CAST(value AS INTEGER)>0);"`;
+  const write = `[ "$(cat $f 2>/dev/null)" = "$t" ] || printf "%s\\n" "$t" | dd status=none conv=excl of=$f`;
+  return `${print} | sudo sh -c 'f=${pkg.dataDir}/database/patch.global.sql; t=$(cat); ${write}'`;
 }
 
 export function buildRefreshCommand(revision: string | null, isDevmode: boolean): string {

@@ -114,6 +114,13 @@ describe('the command that defers healing', () => {
     expect(read('lxd/database/patch.global.sql')).toBe(`-- lockstep manual\n${statement}`);
   });
 
+  test('can be repeated before LXD has read the file', async () => {
+    await paste(formatDeferHealingCommand(SNAP_LXD));
+    const written = read('lxd/database/patch.global.sql');
+    expect((await paste(formatDeferHealingCommand(SNAP_LXD))).status).toBe(0);
+    expect(read('lxd/database/patch.global.sql')).toBe(written);
+  });
+
   test('does not replace a lockout', async () => {
     writeLockout(RUN, 'source');
     expect((await paste(formatDeferHealingCommand(SNAP_LXD))).status).not.toBe(0);

@@ -77,10 +77,13 @@ function runSimpleCommand(simulation: Simulation, name: string, command: string)
     const lists = script.replaceAll('$u', unit).split('; ');
     return lists.map((list) => runList(simulation, name, list.split(' && '))).at(-1);
   }
-  const [, header, sql, file] = /^printf '%s\\n' '(.+?)' "(.+)" \| sudo dd .*conv=excl of=\/(\S+)$/.exec(command) ?? [];
+  const [, header, sql, file] =
+    /^printf '%s\\n' '(.+?)' "(.+)" \| sudo (?:dd .*conv=excl o|sh -c ')f=\/([^\s;]+)(?:$|; t=)/.exec(command) ?? [];
   if (file !== undefined) {
-    if (disk.read(file) !== null) return { code: 1, output: 'File exists' };
-    disk.write(file, `${header}\n${sql}\n`);
+    const content = `${header}\n${sql}\n`;
+    const isRepeated = command.includes('= "$t" ] ||') && disk.read(file) === content;
+    if (disk.read(file) !== null && !isRepeated) return { code: 1, output: 'File exists' };
+    disk.write(file, content);
     return SUCCESS;
   }
   const [, text, pid] = /^sudo grep -qaF '?(.+?)'? \/proc\/(\d+)\/cmdline$/.exec(command) ?? [];
