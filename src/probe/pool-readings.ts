@@ -2,9 +2,8 @@
 import { assessPool } from '../domain/diagnosis/shared/pool-state.ts';
 import { isLow, listFileSystems } from '../domain/diagnosis/shared/disk-space.ts';
 import type { MemberFacts, MemberObservation } from '../domain/observation/observation.ts';
-import type { LocalPool } from '../domain/observation/storage-facts.ts';
+import { type LocalPool, POOL_INTERVAL_MS } from '../domain/observation/storage-facts.ts';
 
-const INTERVAL_MS = 4 * 60_000;
 /** An operator's `status` must not repeat an old measurement, but a run probes every few seconds. */
 const SHORT_INTERVAL_MS = 10_000;
 
@@ -40,10 +39,11 @@ export function createPoolReadings(): PoolReadings {
   return {
     isDue(key, now, { isMonitoring, testsLinks }) {
       const last = readings.get(key);
-      if (last === undefined || last.isBroken) return true;
+      // An operator who has just made room must see that, or they would delete more.
+      if (last === undefined || last.isBroken || (last.isLow && !isMonitoring)) return true;
       // Monitoring tests the links in every probe during an alert, whose end it should see as soon.
       const isUrgent = !isMonitoring || (last.isLow && testsLinks);
-      return findCurrent(key, now, isUrgent ? SHORT_INTERVAL_MS : INTERVAL_MS) === undefined;
+      return findCurrent(key, now, isUrgent ? SHORT_INTERVAL_MS : POOL_INTERVAL_MS) === undefined;
     },
     complete(key, observation, { wasAsked }) {
       const { facts, at } = observation;
@@ -54,7 +54,7 @@ export function createPoolReadings(): PoolReadings {
       }
       // A member with a suspended zpool reports its pools without being asked.
       if (wasAsked || facts.poolSpace !== undefined) readings.set(key, toReading(at, facts));
-      const pools = findCurrent(key, at, 2 * INTERVAL_MS)?.pools;
+      const pools = findCurrent(key, at, 2 * POOL_INTERVAL_MS)?.pools;
       return pools === undefined ? observation : { ...observation, facts: { ...facts, poolSpace: pools } };
     },
   };

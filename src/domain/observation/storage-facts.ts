@@ -59,3 +59,6 @@ export interface LocalPool {
   /** Set if the member program cannot ask about a pool of this name. */
   readonly isSkipped?: true;
 }
+
+/** How often monitoring measures the space in a member's pools. */
+export const POOL_INTERVAL_MS = 4 * 60_000;

@@ -75,7 +75,11 @@ function listStorageEffect({ record }: ReportSubject): readonly string[] {
   if (failed.length === 0) return [];
   const members = [...new Set(failed.flatMap(({ member }) => member ?? []))].toSorted();
   const where = members.length === 0 ? '' : ` on ${listTruncated(members)}`;
-  return [`Instances that use the affected storage${where} may have been unable to write or to start.`];
+  // Ceph's health does not say whether its clients were blocked.
+  const isCertain = failed.every(({ kind }) => kind !== 'ceph-unhealthy');
+  return [
+    `Instances that use the affected storage${where} ${isCertain ? 'could not write' : 'may have been unable to write or to start'}.`,
+  ];
 }
 
 /** An instance cannot be managed for as long as its member is out of service, so it gets no figure of its own. */

@@ -3,6 +3,7 @@ import { findStart } from '../../domain/incident/post-mortem.ts';
 import { createStartFinder } from '../../domain/incident/problem-series.ts';
 import type { ReportSubject } from '../../domain/incident/report-subject.ts';
 import { buildSwimlanes, isDowntime } from '../../domain/incident/swimlanes.ts';
+import { POOL_INTERVAL_MS } from '../../domain/observation/storage-facts.ts';
 import { plural } from '../../text/grammar.ts';
 import { formatMinutes } from '../../text/time.ts';
 import { listCourse } from './course.ts';
@@ -75,6 +76,7 @@ function formatAccuracy(subject: ReportSubject): string {
       isEndObserved ? to - until : 0,
     ]),
     ...problems.map(({ end }) => (end === null ? 0 : end.at - end.lastSeenAt)),
+    problems.some(({ kind }) => kind === 'space-low') ? POOL_INTERVAL_MS : 0,
   ].reduce((longest, delay) => Math.max(longest, delay), 0);
   return isWithinAMinute(delayMs)
     ? 'Times come from probes, and are accurate to about a minute.'

@@ -207,4 +207,7 @@ test('planned work that awaits approval is neither on the card of an outage nor 
   const [summary] = (await team.readReport((await team.listIncidents()).at(-1))).split('<details>');
   expect(await team.store.listRuns({})).toMatchObject([{ state: 'awaiting-approval' }]);
   expect(summary).not.toContain('asked to');
+  expect(summary).toMatch(
+    /storage on m3 could not write[^]*is full on m3: .*db3.* cannot write[^]*up to about 4 min late/,
+  );
 });

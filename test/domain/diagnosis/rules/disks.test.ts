@@ -124,3 +124,10 @@ test('a pool that gave no answer or has failed is measured again by the next pro
   expect(probe(60, false, 'zpool SUSPENDED')).toEqual([false, 'SUSPENDED']);
   expect(probe(61, false, api(50, 100))).toEqual([true, 50]);
 });
+
+test("a user's probe never repeats a low measurement", () => {
+  const probe = createProbe();
+  expect(probe(0, false, api(99, 100))).toEqual([true, 1]);
+  expect(probe(1, false, api(40, 100), false)).toEqual([true, 60]);
+  expect(probe(2, false, api(41, 100), false)).toEqual([false, 60]);
+});
