@@ -38,7 +38,9 @@ export function formatStopBlockers(
   pkg: Packaging,
 ): readonly string[] {
   const isUnread = (blocker: StopBlocker): blocker is Extract<StopBlocker, { kind: 'unknown' }> =>
-    blocker.kind === 'unknown' && blocker.check !== 'quorum' && blocker.silent === undefined;
+    blocker.kind === 'unknown' &&
+    blocker.check !== 'quorum' &&
+    (blocker.silent ?? blocker.kernelWithoutZfs) === undefined;
   const unknown = blockers.filter(isUnread);
   const sentences = blockers.map((blocker) => {
     if (!isUnread(blocker)) return formatStopBlocker(member, blocker, pkg);
@@ -57,6 +59,8 @@ export function formatStopBlocker(member: string, blocker: StopBlocker, pkg: Pac
   switch (blocker.kind) {
     case 'unknown':
       if (blocker.silent !== undefined) return formatSilentPools(member, blocker.silent);
+      if (blocker.kernelWithoutZfs !== undefined)
+        return `The storage pools of ${member} could not be listed, and its next kernel, ${formatReported(blocker.kernelWithoutZfs)}, has no ZFS module.`;
       return formatUnread([blocker.check], blocker.check === 'quorum' ? 'any online member' : member, blocker.text);
     case 'quorum': {
       const { voters, remaining, needed, offline, links = [] } = blocker;

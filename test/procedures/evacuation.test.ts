@@ -495,6 +495,12 @@ describe('a reboot of a member with a ZFS pool', () => {
     ]);
   });
 
+  test('is refused if the next kernel has no module, and the pools could not be listed', () => {
+    const withoutPools = (hasModule: boolean) => ({ m2: { facts: { ...withKernels(true, hasModule), pools: null } } });
+    expect(listReasons(plan('reboot m2', { members: withoutPools(false) }))).toEqual(['unknown']);
+    expect(plan('reboot m2', { members: withoutPools(true) }).kind).toBe('plan');
+  });
+
   test.for([
     ['the next kernel has the module', withKernels(false, true), 0],
     ['its modules were not read', withKernels(true, undefined), 1],

@@ -18,6 +18,8 @@ export type StopBlocker =
       readonly text: string | null;
       /** Set if the instances were read, but these pools that they use or may move to give no answer. */
       readonly silent?: { readonly members: readonly MemberName[]; readonly pools: readonly string[] };
+      /** Set if the next kernel has no ZFS module, and it is unknown whether a pool needs it. */
+      readonly kernelWithoutZfs?: string;
     }
   /** `offline` names the other voters that are not online with a current heartbeat. */
   | {

@@ -4,7 +4,9 @@ import type { MemberObservation } from '../../observation/observation.ts';
 import { listNextKernels } from '../facts/kernels.ts';
 
 export type ZfsOutlook =
-  | { readonly kind: 'not-needed' | 'present' | 'unknown' }
+  | { readonly kind: 'not-needed' | 'present' }
+  /** `kernelWithoutZfs` is set if the module is known to be missing, but the pools could not be listed. */
+  | { readonly kind: 'unknown'; readonly kernelWithoutZfs?: string }
   | {
       readonly kind: 'missing';
       readonly kernel: string;
@@ -14,11 +16,11 @@ export type ZfsOutlook =
 
 export function assessZfsAtBoot(observation: MemberObservation): ZfsOutlook {
   const { pools: all, kernels } = observation.facts ?? {};
-  if (all == null) return { kind: 'unknown' };
-  const pools = all.filter(({ driver }) => driver === 'zfs').map(({ name }) => toSingleLine(name));
-  if (pools.length === 0) return { kind: 'not-needed' };
+  const pools = all?.filter(({ driver }) => driver === 'zfs').map(({ name }) => toSingleLine(name));
+  if (pools?.length === 0) return { kind: 'not-needed' };
   const [next, ...others] = listNextKernels(observation);
   if (next?.hasZfs === undefined || others.some(({ hasZfs }) => hasZfs !== next.hasZfs)) return { kind: 'unknown' };
   if (next.hasZfs) return { kind: 'present' };
+  if (pools === undefined) return { kind: 'unknown', kernelWithoutZfs: next.version };
   return { kind: 'missing', kernel: next.version, isRunning: next.version === kernels?.running, pools };
 }

@@ -47,10 +47,13 @@ export function checkZfsAtBoot(
   member: MemberName,
 ): Partial<Pick<StopAssessment, 'blockers' | 'notes'>> {
   const own = reached.find((node) => node.member === member);
-  // A member whose pools are unknown is not online, which other checks report.
-  if (own?.facts.pools == null) return {};
+  // A daemon that is not ready lists no pools, and other checks report that.
+  if (own === undefined || (own.facts.pools == null && own.facts.ready !== 'ready')) return {};
   const outlook = assessZfsAtBoot(own.observation);
-  if (outlook.kind === 'unknown') return { notes: [{ kind: 'zfs-module-unknown', members: [member] }] };
+  if (outlook.kind === 'unknown' && outlook.kernelWithoutZfs !== undefined)
+    return { blockers: [{ kind: 'unknown', check: 'host', text: null, kernelWithoutZfs: outlook.kernelWithoutZfs }] };
+  if (outlook.kind === 'unknown' && own.facts.pools != null)
+    return { notes: [{ kind: 'zfs-module-unknown', members: [member] }] };
   if (outlook.kind !== 'missing') return {};
   return { blockers: [{ kind: 'zfs-module-missing', kernel: outlook.kernel, isRunning: outlook.isRunning }] };
 }
