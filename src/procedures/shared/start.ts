@@ -105,7 +105,7 @@ export function buildStartTargets(context: PlannerContext, members: readonly Rea
     members.map(({ member, row, installed }) => ({
       member,
       rowId: isLive(context.rows) ? (row?.id ?? 0) : 0,
-      extensions: installed?.extensions ?? 0,
+      extensions: installed?.extensions ?? row?.apiExtensions ?? 0,
       schema: installed?.schema ?? row?.schema ?? 0,
     })),
   );
