@@ -35,6 +35,8 @@ export function poolRules({ reached }: DiagnosisContext): readonly Finding[] {
 }
 
 function listSilentPools(facts: MemberFacts): readonly LocalPool[] {
+  // On an unknown installation, the probe may not have asked the right socket.
+  if (facts.install === 'not-a-snap') return [];
   const unmounted = listUnmountedPools(facts);
   return (facts.poolSpace ?? []).filter(
     (pool) => assessPool(pool, facts).kind === 'unknown' && !unmounted.includes(pool.name),
