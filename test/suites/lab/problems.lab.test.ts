@@ -98,7 +98,7 @@ describe.for(['snap', 'incus'] as const)('%s', (packaging) => {
       await operator.ask('incident resolve lab "only our VPN"', 'incident');
       await control('STOP');
       await setLink('del');
-      await operator.awaitPost(/database has no quorum/);
+      await operator.awaitPost(/the API is down/);
       await operator.awaitIncidents('resolved', 'open');
       await control('CONT');
       await operator.awaitIncidents('resolved', 'resolved');
