@@ -15,6 +15,8 @@ export function readMembers({ world }: Simulation) {
     name: member.name,
     serves: !isPoweredOff(member) && servesDatabase(world, member),
     isRunning: !isPoweredOff(member) && ['serving', 'waiting'].includes(member.daemon?.phase),
+    /** Also true of a daemon that has not found a leader yet. */
+    hasProcess: !isPoweredOff(member) && member.daemon !== null,
     isSilent: !hasSsh(member) && (isPoweredOff(member) || !isConnected(member) || !servesDatabase(world, member)),
     hasSsh: hasSsh(member),
   }));
@@ -28,7 +30,7 @@ const CLAIMS: readonly [RegExp, (member: MemberTruths[number]) => boolean][] = [
   [new RegExp(`(?:LXD|Incus) is not ready on ${NAMES}`), ({ serves }) => !serves],
   [new RegExp(`${NAMES} (?:is|are) down`), ({ isSilent }) => isSilent],
   [new RegExp(`${NAMES} (?:is|are) not responding`), (member) => !member.hasSsh],
-  [new RegExp(`${NAMES} (?:has no quorum|have no quorum|cannot reach the database)`), ({ isRunning }) => isRunning],
+  [new RegExp(`${NAMES} (?:has no quorum|have no quorum|cannot reach the database)`), (member) => member.hasProcess],
 ];
 
 /** `members` are the configured ones that are still in the cluster. Returns what is wrong, or null. */
