@@ -204,9 +204,10 @@ async function measureMemory(): Promise<{ readonly heapMb: number; readonly allM
   setFlagsFromString('--expose-gc');
   const collect = runInNewContext('gc') as () => void;
   // Objects that one collection releases, such as closed connections, are only freed by the next.
+  // The last step is a collection, because the probes that run during a sleep leave megabytes of garbage.
   for (let round = 0; round < 3; round += 1) {
-    collect();
     await realTimers.sleep(50);
+    collect();
   }
   const { heapUsed, external } = process.memoryUsage();
   return { heapMb: heapUsed / 1024 / 1024, allMb: (heapUsed + external) / 1024 / 1024 };
