@@ -13,7 +13,12 @@ export interface BenchCommand {
 
 /** Each of these commands is sent once in every channel. */
 export const COMMAND_MIX: readonly BenchCommand[] = [
-  { line: 'status dark', command: 'status', options: { cluster: 'dark' }, answer: /dark: no member is responding/ },
+  {
+    line: 'status dark',
+    command: 'status',
+    options: { cluster: 'dark' },
+    answer: /dark: No member is reachable over SSH/,
+  },
   { line: 'help', command: 'help', options: {}, answer: /Lockstep commands/ },
   helpFor('recover'),
   { line: 'runs', command: 'runs', options: {}, answer: /No runs yet/ },
