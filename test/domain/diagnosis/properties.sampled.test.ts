@@ -67,7 +67,7 @@ describe('diagnosis of any observation', () => {
         for (const { title, cause, next, evidence } of diagnoseWithText(observation).findings) {
           expect(title).toMatch(/^\S[^\n]*\S$/);
           expect(cause.length).toBeGreaterThan(40);
-          expect(`${title} ${cause} ${next}`).not.toMatch(/undefined|NaN|null|\[object/);
+          expect(`${title} ${cause} ${next}`).not.toMatch(/undefined|NaN|(?<!\/dev\/)null|\[object/);
           // Never suggest these commands: `snap start lxd.daemon` only opens the socket, and `snap revert` stops the
           // instances.
           expect(next).not.toMatch(/snap (?:start|revert)/);
