@@ -121,10 +121,12 @@ function includesMembers(outer: Entry, inner: Entry): boolean {
 /**
  * Steps of equal priority keep the order of their findings, which is by severity and cause. A split brain or a second copy
  * gets worse with every write, and another Lockstep's run may change anything. A recovery that the planner accepts has passed every
- * guard. Waiting, a restore and the removal of a dead member delay no other work.
+ * guard. Waiting, a restore and the removal of a dead member delay no other work. Checking a problem that is out of sight
+ * comes after all of these, because it repairs nothing, and such a problem may end only with a dead member's removal.
  */
-function getPriority({ action, isOptional, blockedBy }: Entry): number {
-  if (isOptional) return 5;
+function getPriority({ action, isOptional, blockedBy, findings }: Entry): number {
+  if (isOptional) return 6;
+  if (findings.some(({ kind, says }) => kind === 'source-unreadable' && says.of === 'problem')) return 5;
   if (action === 'resolve-split' || action === 'fence-member' || action === 'restore-backup') return 0;
   if (action === 'stop-instance-copy') return 0;
   if (action === 'release-lock') return 1;

@@ -87,7 +87,7 @@ export function isOrdinaryChange(mismatch: InventoryMismatch): boolean {
 
 /**
  * Returns whether the cluster agrees on its members: no live read lists others than the chosen table, and neither a
- * member's raft configuration nor a member that is yet to be removed shows that a dump on disk is outdated.
+ * member's raft configuration nor the record of removals shows that a dump on disk is outdated.
  */
 export function isTableUndisputed(context: DiagnosisContext): boolean {
   const { rows, observation, reached } = context;
@@ -99,9 +99,10 @@ export function isTableUndisputed(context: DiagnosisContext): boolean {
       .join(' ');
   if (rows.source === 'disk') {
     // A quorum recovery leaves one raft entry, which matches any dump from before the second member joined.
-    const isMissing = ({ member, isRemoved }: DeadDeclaration): boolean =>
-      !isRemoved && !rows.rows.some(({ name }) => name === member);
-    if (observation.declaredDead?.some(isMissing) === true) return false;
+    // A survivor that was off during a removal has a dump and a raft configuration that both list the removed member.
+    const contradictsDump = ({ member, isRemoved }: DeadDeclaration): boolean =>
+      isRemoved === rows.rows.some(({ name }) => name === member);
+    if (observation.declaredDead?.some(contradictsDump) === true) return false;
     const joined = rows.rows.filter((row) => !isPending(row));
     const lists = reached.flatMap(({ facts }) => (facts.raft === null || facts.raft.length === 0 ? [] : [facts.raft]));
     return lists.length === 0 || lists.some((raft) => toKey(raft) === toKey(joined));
