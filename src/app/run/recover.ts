@@ -6,6 +6,7 @@ import type { RunId } from '../../domain/common/ids.ts';
 import { ok } from '../../domain/common/result.ts';
 import { lxdCommand, unprefixedCommand } from '../../domain/common/rich-text.ts';
 import { isStrategy, type Strategy } from '../../domain/common/strategy-names.ts';
+import { suggestsRecovery } from '../../domain/finding/finding.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import type { Refusal } from '../../domain/remediation/refusal.ts';
 import { listLockOwners, withoutPreemptedLocks, type PreemptedRun } from '../../domain/plan/take-over.ts';
@@ -133,15 +134,22 @@ function isPlainRequest({ strategy, to, instances, takeOver }: RecoverRequest): 
   return strategy === null && to === null && instances === 'keep' && !takeOver;
 }
 
-/** Plans the operation that performs the first step of the cluster's remediation list. Null if there is none. */
+/**
+ * Plans the operation that performs the first step of the cluster's remediation list. Null if there is none, or if it
+ * would only be refused for the version skew: the recovery's own refusal then says what is in the way.
+ */
 async function planFirstStep(
   ctx: CommandContext,
   cluster: ClusterConfig,
   probed: ProbeResult,
   run: RunId | null,
 ): Promise<PlannerResult | null> {
-  const operation = findFirstStepOperation(diagnose(probed.observation, ctx.deps.releases).remediation);
-  return operation === null ? null : planRequestedOperation(ctx, cluster, operation, probed, run);
+  const { remediation, findings } = diagnose(probed.observation, ctx.deps.releases);
+  const operation = findFirstStepOperation(remediation);
+  if (operation === null) return null;
+  const planned = await planRequestedOperation(ctx, cluster, operation, probed, run);
+  const needsRecovery = planned.kind === 'refusal' && planned.reasons.every(({ code }) => code === 'recover-first');
+  return needsRecovery && findings.some(suggestsRecovery) ? null : planned;
 }
 
 /**

@@ -83,6 +83,10 @@ async function readStatus() {
   return requireLastData(await type('status lab'), 'status');
 }
 
+async function advisesRecovery(): Promise<boolean> {
+  return (await readStatus()).remediation[0]?.action === 'recover';
+}
+
 function expectSuccess(end: ConsoleResult): void {
   const state = listData(end, 'run').at(-1)?.state;
   expect(state, `${formatConsoleResult(end)}\n${getRunCardJson(end)}`).toBe('succeeded');
@@ -452,6 +456,8 @@ describe("Debian's LXD", () => {
       await sql('m1', 'UPDATE nodes SET api_extensions = api_extensions + 15');
       await onEach(`systemctl restart --no-block ${pkg.service}`, restarted);
       await awaitFinding(restarted === ALL ? 'stale-counter' : 'latent-skew');
+      // The finding appears while the restarts are still going on, and no recovery is planned until one has failed.
+      if (restarted === ALL) await lab.waitUntil('status advises the recovery', advisesRecovery);
       await run('recover lab');
       // The live correction leaves a failed member to the next step.
       if (restarted !== ALL) await run('recover lab');
