@@ -5,8 +5,9 @@
  */
 import { groupCopies } from '../cluster/instances.ts';
 import { IMPACT_GROUPS, type ImpactGroup, type InstanceImpact } from '../cluster/impact.ts';
+import type { ProblemKind } from '../diagnosis/problem-sources.ts';
 import { mayBeStopped, type AffectedInstance } from '../observation/known-problems.ts';
-import type { ClusterObservation } from '../observation/observation.ts';
+import type { ClusterObservation, RunningInstance } from '../observation/observation.ts';
 import { summarizeImpact } from '../problems/instances.ts';
 import type { ProblemRecord } from '../problems/record.ts';
 import { MINUTE_MS, type DurationRange } from '../time/units.ts';
@@ -78,6 +79,7 @@ interface InstanceProbe {
 
 interface Owned {
   readonly problems: readonly {
+    readonly kind: ProblemKind;
     readonly member: string | null;
     readonly after?: number | undefined;
     readonly from: number;
@@ -93,8 +95,9 @@ export function advanceOwnedInstances(
   isOwn: (member: string) => boolean,
 ): Omit<Owned, 'problems'> {
   const { before, record } = probe;
-  const returned = listReturnedHosts(owned, probe);
-  const tracked = takeInstances(owned.instances, listRestarted(returned, probe));
+  const silences = findSilences(owned, probe);
+  const returned = listReturnedHosts(owned, silences, probe);
+  const tracked = takeInstances(owned.instances, listRestarted(returned, silences, probe));
   const now = new Map(record.instances.map((instance) => [instance.name, instance]));
   const findEnd = createStretchEnder(probe);
   const continued = tracked.map((instance): OwnedInstance => {
@@ -111,10 +114,10 @@ export function advanceOwnedInstances(
     const previous = earlier.get(instance.name);
     return previous === undefined || previous.condition === 'changing' || !isSameStretch(previous, instance);
   };
-  const instances = takeInstances(
-    continued,
-    record.instances.filter((instance) => isNew(instance) && isOwn(instance.member)),
-  );
+  const added = record.instances
+    .filter((instance) => isNew(instance) && isOwn(instance.member))
+    .map((instance) => (mayBeStopped(instance) ? { ...instance, ...silences.get(instance.member) } : instance));
+  const instances = takeInstances(continued, added);
   const unlisted = [...new Set([...owned.unlisted, ...record.unlisted.filter(isOwn)])];
   const named = new Set(record.instances.filter(mayBeStopped).map(({ member }) => member));
   return {
@@ -127,25 +130,61 @@ function isSameStretch(before: Pick<AffectedInstance, 'condition'>, now: Affecte
   return mayBeStopped(before) ? mayBeStopped(now) : before.condition === now.condition;
 }
 
-/** Lists the unlisted hosts that are back, and have shown how old their instances are. */
-function listReturnedHosts({ unlisted }: Owned, { record, observation }: InstanceProbe): readonly string[] {
+type Silences = ReadonlyMap<string, Pick<AffectedInstance, 'since' | 'after'>>;
+
+/**
+ * Returns when each unlisted host fell silent, which is when the downtime of its instances began, however late a probe
+ * names them. A host that answers again can have another problem by then, such as a daemon that does not start.
+ */
+function findSilences({ problems, unlisted }: Owned, { before }: InstanceProbe): Silences {
+  const troubled = unlisted.filter((member) =>
+    before.problems.some((problem) => problem.member === member && problem.alertedAt !== null),
+  );
+  return new Map(
+    troubled.flatMap((member) => {
+      const own = problems.filter((problem) => problem.member === member);
+      const silences = own.filter(({ kind }) => kind === 'member-unreachable');
+      const last = silences.at(-1);
+      if (last === undefined) return [];
+      // If the host fell silent more than once in this outage, its instances may have stopped at any of those times.
+      const outageFrom = own.findLast(({ kind }) => kind === 'outage')?.from ?? last.from;
+      const first = silences.find(({ from }) => from >= outageFrom) ?? last;
+      return [[member, { since: last.from, after: first.after }]];
+    }),
+  );
+}
+
+function listRunning({ members }: ClusterObservation, member: string): readonly RunningInstance[] {
+  return members.find((node) => node.member === member)?.facts?.instances?.running ?? [];
+}
+
+/** Lists the unlisted hosts that have shown how old their instances are, and are back or never lost their power. */
+function listReturnedHosts(
+  { unlisted }: Owned,
+  silences: Silences,
+  { record, observation }: InstanceProbe,
+): readonly string[] {
   return unlisted.filter((member) => {
-    const running = observation.members.find((node) => node.member === member)?.facts?.instances?.running ?? [];
-    const isBack = !record.problems.some((problem) => problem.member === member && problem.isAlert);
-    return isBack && running.length > 0 && running.every(({ ageMs }) => ageMs !== undefined);
+    const running = listRunning(observation, member);
+    if (running.length === 0 || running.some(({ ageMs }) => ageMs === undefined)) return false;
+    const since = silences.get(member)?.since ?? -Infinity;
+    if (running.some(({ ageMs = 0 }) => observation.endedAt - ageMs < since)) return true;
+    return !record.problems.some((problem) => problem.member === member && problem.isAlert);
   });
 }
 
 /** An instance that was started since its unlisted host fell silent was down, although no probe could name it. */
-function listRestarted(hosts: readonly string[], { before, observation }: InstanceProbe): readonly AffectedInstance[] {
+function listRestarted(
+  hosts: readonly string[],
+  silences: Silences,
+  { observation }: InstanceProbe,
+): readonly AffectedInstance[] {
   return hosts.flatMap((member) => {
-    const [silence] = before.problems.filter((problem) => problem.member === member && problem.alertedAt !== null);
-    const running = observation.members.find((node) => node.member === member)?.facts?.instances?.running ?? [];
+    const silence = silences.get(member);
     if (silence === undefined) return [];
-    const { since, after } = silence;
-    return running
-      .filter(({ ageMs = Infinity }) => observation.endedAt - ageMs >= since)
-      .map(({ name }) => ({ name, member, condition: 'down', since, after }) as const);
+    return listRunning(observation, member)
+      .filter(({ ageMs = Infinity }) => observation.endedAt - ageMs >= silence.since)
+      .map(({ name }) => ({ name, member, condition: 'down', ...silence }) as const);
   });
 }
 

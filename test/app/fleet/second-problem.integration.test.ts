@@ -161,6 +161,26 @@ test('a dead host keeps its row when a second one dies', async () => {
   expect(readRows(await team.readReport((await team.listIncidents())[0]), 'Problems')[0]).toMatch(/^\| m2 is down/);
 });
 
+test.for([
+  ['start with their daemon', ['m1'], /^\| db1, web1 \| Were down \| 29 min.* to 30 min/],
+  ['are named before they start', ['m3', 'm1'], /^\| db1, web1 \| Were down \| 33 min.* to 34 min/],
+])('the downtime of unnamed instances that %s counts from the silence of their host', async ([, order, row]) => {
+  const team = await startTeam('prod');
+  const { prod } = team.sites;
+  prod.cutPower(['m1', 'm3']);
+  await team.watch(20);
+  prod.member('m1').socket.enabled = false;
+  repairHost(prod, prod.member('m1'));
+  await team.watch(10);
+  for (const [index, name] of order.entries()) {
+    if (index > 0) await team.watch(4);
+    repairHost(prod, prod.member(name));
+  }
+  await team.watch(5);
+  const report = await team.readReport((await team.listIncidents())[0]);
+  expect(readRows(report, 'Instances')).toContainEqual(expect.stringMatching(row));
+});
+
 test('a run gets credit for its own member only', async () => {
   const team = await startTeam({ name: 'prod', size: 5 });
   const { prod } = team.sites;
