@@ -79,7 +79,11 @@ export const MEMBERS: Readonly<Record<ScenarioName, readonly MemberFacts[]>> = {
     member('m2', '502', { daemon: 'waiting' }),
     unreachable('m3', nodeRow(313)),
   ],
-  'quorum-lost': [member('m1', '502'), member('m2', '502', STOPPED), member('m3', '502', STOPPED)],
+  'quorum-lost': [
+    member('m1', '502', { daemon: 'waiting' }),
+    member('m2', '502', STOPPED),
+    member('m3', '502', STOPPED),
+  ],
   'schema-newer': [
     member('m1', '502', { row: nodeRow(318, 61) }),
     member('m2', '502', { row: nodeRow(318, 61) }),
