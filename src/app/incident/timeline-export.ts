@@ -5,6 +5,7 @@
  */
 import type { ClusterName, RunId } from '../../domain/common/ids.ts';
 import type { Incident } from '../../domain/incident/incident.ts';
+import { MAX_LEAD_UP_MS } from '../../domain/incident/lead-up.ts';
 import { err, ok, type Result } from '../../domain/common/result.ts';
 import type { Run } from '../../domain/run/run.ts';
 import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
@@ -52,6 +53,7 @@ const LATE_ENTRIES = 100;
 export async function loadReportSubject(deps: ExportDeps, scope: ExportScope): Promise<ReportSubject> {
   const { kind, name, cluster, incident, entries } = scope;
   const found = await loadRuns(deps.store, entries, incident?.runs);
+  const states = cluster === null ? [] : await loadStateEntries(deps, scope, found);
   return createReportSubject({
     kind,
     name,
@@ -59,10 +61,11 @@ export async function loadReportSubject(deps: ExportDeps, scope: ExportScope): P
     incident,
     record: incident === null ? undefined : await loadIncidentRecord(deps.store, incident),
     entries,
-    states: cluster === null ? [] : await loadStateEntries(deps, scope, found),
+    states,
     members: deps.clusters.find((each) => each.name === cluster)?.members.map((member) => member.name) ?? [],
     lastProbeAt: cluster === null ? undefined : (await loadRecord(deps.store, cluster)).members?.at,
     runs: found,
+    precedingRuns: incident === null ? [] : await loadRuns(deps.store, selectDayBefore(states, incident)),
     head: await deps.store.timelineHead(),
     madeAt: deps.clock.nowMs(),
     generator: `Lockstep ${deps.codeVersion}`,
@@ -77,6 +80,10 @@ export async function loadRuns(
 ): Promise<readonly Run[]> {
   const ids = new Set([...other, ...entries.flatMap(({ run }) => run ?? [])]);
   return (await Promise.all([...ids].map((id) => store.findRun(id)))).filter((run) => run !== null);
+}
+
+function selectDayBefore(entries: readonly TimelineEntry[], { opened }: Incident): readonly TimelineEntry[] {
+  return entries.filter(({ happenedAt }) => happenedAt <= opened.at && opened.at - happenedAt <= MAX_LEAD_UP_MS);
 }
 
 async function loadStateEntries(

@@ -55,6 +55,20 @@ export function listEarlierRuns(subject: ReportSubject, incident: Incident): rea
   );
 }
 
+/** Lists the evacuations that had emptied the members with a problem before it began, and that no restore had ended. */
+export function listEvacuations(subject: ReportSubject, incident: Incident): readonly Run[] {
+  const start = findStart(subject, incident);
+  const moves = (subject.precedingRuns ?? [])
+    .filter(
+      ({ strategy, endedAt }) => (strategy === 'evacuate' || strategy === 'restore') && (endedAt ?? Infinity) <= start,
+    )
+    .toSorted((a, b) => a.createdAt - b.createdAt);
+  const latest = subject.problems
+    .flatMap(({ members }) => members)
+    .flatMap((member) => moves.findLast(({ plan }) => plan.operation?.members.some((name) => name === member)) ?? []);
+  return [...new Set(latest)].filter(({ strategy, state }) => strategy === 'evacuate' && state === 'succeeded');
+}
+
 /** Lists the members that these runs have removed, as `cluster/member`. */
 export function listRemovedMembers(runs: readonly Run[]): readonly string[] {
   return runs.flatMap(({ state, strategy, cluster, plan }) =>

@@ -31,6 +31,8 @@ export interface ReportSubjectInput {
   readonly members: readonly string[];
   /** The runs that the entries refer to, in any order. */
   readonly runs: readonly Run[];
+  /** The runs of the day before an incident, in any order. They are not part of the export. */
+  readonly precedingRuns?: readonly Run[] | undefined;
   readonly incident: Incident | null;
   /** The head of the timeline's whole hash chain at export time. Null if the timeline is empty. */
   readonly head: ChainLink | null;

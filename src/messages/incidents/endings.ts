@@ -35,14 +35,21 @@ export function formatRecurrence({ reopens }: Incident): string | null {
 }
 
 const MAX_REMAINING = 3;
+const REMAINING_LEAD = 'Still open:';
 
 export function formatRemaining(titles: readonly string[]): string {
   const more = titles.length - MAX_REMAINING;
   return joinSentences(
-    'Still open:',
+    REMAINING_LEAD,
     ...titles.slice(0, MAX_REMAINING).map(toSentence),
     more > 0 ? `${plural(more, 'more problem')}.` : null,
   );
+}
+
+/** Reads the titles back from the summary of an incident that Lockstep has resolved, which is stored only as text. */
+export function readRemaining(summary: string): readonly string[] {
+  const [, titles] = summary.split(`${REMAINING_LEAD} `);
+  return titles === undefined ? [] : titles.replace(/\.$/, '').split('. ');
 }
 
 const MAX_REPAIRS = 3;

@@ -2,15 +2,18 @@
 import { toVisibleLine } from '../../domain/common/escape-text.ts';
 import { groupBy } from '../../domain/common/group-by.ts';
 import type { Incident } from '../../domain/incident/incident.ts';
-import { listCauses, listEarlierRuns, mayExplainIncident } from '../../domain/incident/post-mortem.ts';
+import { listCauses, listEarlierRuns, listEvacuations, mayExplainIncident } from '../../domain/incident/post-mortem.ts';
 import type { ProblemRow } from '../../domain/incident/problem-rows.ts';
 import { listWorstProblems, type ReportSubject } from '../../domain/incident/report-subject.ts';
+import { buildSwimlanes, findOutages } from '../../domain/incident/swimlanes.ts';
+import type { Run } from '../../domain/run/run.ts';
 import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
 import { listTruncated, plural } from '../../text/grammar.ts';
 import { formatRunAction } from '../cards/values.ts';
 import { formatSharedRevisionChange } from '../probe-changes.ts';
 import { formatActor } from './common.ts';
-import type { TimedText } from './notes.ts';
+import { isOutageCertain } from './impact.ts';
+import { formatNote, type TimedText } from './notes.ts';
 import { shortenTitle } from './problems.ts';
 
 const MAX_PROBLEMS = 5;
@@ -24,15 +27,25 @@ export function listCourse(
 ): readonly TimedText[] {
   const problems = subject.problems.length > 0 ? listProblems(subject, formatTime) : listUnnamedFindings(subject);
   return [
+    ...listEvacuations(subject, incident).map((run) => ({
+      at: run.endedAt ?? run.createdAt,
+      text: formatEvacuation(run),
+    })),
     ...listEarlierRuns(subject, incident).map((run) => ({
       at: run.startedAt ?? run.createdAt,
       text: `${formatActor(run.requesterDescribedAs)} began to ${formatRunAction(run, 'base')}.`,
     })),
     ...listRevisionChange(subject),
     ...problems,
+    ...listQuorumLoss(subject),
     ...listOpening(subject, incident, problems),
     ...listReopening(subject, incident),
   ];
+}
+
+function formatEvacuation(run: Run): string {
+  const lead = `${formatActor(run.requesterDescribedAs)} ${formatRunAction(run, 'past')}`;
+  return run.reason === null ? `${lead}.` : formatNote({ lead, words: run.reason }, null);
 }
 
 function listProblems(subject: ReportSubject, formatTime: TimeFormatter): readonly TimedText[] {
@@ -56,9 +69,29 @@ function listProblems(subject: ReportSubject, formatTime: TimeFormatter): readon
   return [...items.slice(0, MAX_PROBLEMS), { at, text }];
 }
 
+/** A lost quorum that other problems explain has no row, but it is how they took the API down. */
+function listQuorumLoss(subject: ReportSubject): readonly TimedText[] {
+  const { problems, record } = subject;
+  if (problems.length === 0 || problems.some(({ kind }) => kind === 'quorum-lost')) return [];
+  const lanes = buildSwimlanes(subject);
+  const outages = findOutages(lanes).filter(({ whole }) => whole);
+  const loss = record.problems.find(
+    ({ kind, from, end }) =>
+      kind === 'quorum-lost' && outages.some((outage) => from < outage.to && (end?.at ?? Infinity) > outage.from),
+  );
+  if (loss === undefined) return [];
+  const text = isOutageCertain(subject, lanes, outages)
+    ? 'The cluster lost its quorum.'
+    : 'The members that Lockstep could reach lost their quorum.';
+  return [{ at: loss.from, text }];
+}
+
 const MAX_DETAILS_LENGTH = 170;
 
-/** Returns what followed the problem's name when it appeared, such as `: 1 MiB of 200 MiB free`. */
+/**
+ * Returns what followed the problem's name when it appeared, such as `: 1 MiB of 200 MiB free`. A quoted error is
+ * evidence, and stays in the folded part.
+ */
 function findDetails({ entries }: ReportSubject, [row, repetition]: readonly ProblemRow[]): string {
   if (row === undefined || repetition !== undefined) return '';
   const name = shortenTitle(row.title);
@@ -66,7 +99,7 @@ function findDetails({ entries }: ReportSubject, [row, repetition]: readonly Pro
   if (name !== row.title) return '';
   const appeared = entries.find(({ entry }) => entry.kind === 'finding-appeared' && entry.text.startsWith(`${name}: `));
   const details = toVisibleLine(appeared?.entry.text.slice(name.length) ?? '').replace(/\.$/, '');
-  return details.length <= MAX_DETAILS_LENGTH ? details : '';
+  return details.length <= MAX_DETAILS_LENGTH && !details.includes('“') ? details : '';
 }
 
 /** `rows` have one title, and are in the order of their start. */

@@ -2,9 +2,11 @@
  * "Fix" in a report's summary: who ran what, how each problem ended, and what is still open. A problem is referred to by
  * its members or its start, because "What happened" has its title.
  */
+import { toVisibleLine } from '../../domain/common/escape-text.ts';
 import { groupBy } from '../../domain/common/group-by.ts';
 import type { Incident } from '../../domain/incident/incident.ts';
 import { listEarlierRuns } from '../../domain/incident/post-mortem.ts';
+import type { ProblemRow } from '../../domain/incident/problem-rows.ts';
 import { listProblemSeries, type ProblemSeries } from '../../domain/incident/problem-series.ts';
 import type { ReportSubject } from '../../domain/incident/report-subject.ts';
 import { buildSwimlanes, isDowntime, isLastSeenDown, type Swimlane } from '../../domain/incident/swimlanes.ts';
@@ -12,8 +14,10 @@ import { isRepair } from '../../domain/plan/plan.ts';
 import { getEntryPayloads } from '../../domain/run/legacy-timeline-text.ts';
 import type { Run, RunState } from '../../domain/run/run.ts';
 import { MINUTE_MS } from '../../domain/time/units.ts';
+import { isByLockstep } from '../../domain/timeline/timeline.ts';
 import { capitalize, inflect, listAll, listTruncated, plural } from '../../text/grammar.ts';
 import { formatRunAction } from '../cards/values.ts';
+import { readRemaining } from '../incidents/endings.ts';
 import { END_REASONS } from '../probe-changes.ts';
 import { formatActor } from './common.ts';
 import { findEndWords, formatNote, selectNotes, type TimedText } from './notes.ts';
@@ -147,7 +151,9 @@ function formatApproval(run: Run, { entries }: ReportSubject): string {
 }
 
 function listEndsWithoutRun(context: Context): readonly TimedText[] {
-  const ended = context.problems.filter(({ last }) => last.end !== null && last.run === null);
+  const ended = context.problems.filter(
+    ({ last }) => last.end !== null && last.run === null && !hasGivenWay(last, context.subject.problems),
+  );
   const groups = groupBy(ended, ({ last: { end } }) => `${end?.reason} ${context.formatTime(end?.at ?? 0)}`);
   const lanes = buildSwimlanes(context.subject);
   const items = groups.slice(0, MAX_ENDS).flatMap((group) => describeEnd(group, lanes, context));
@@ -155,6 +161,12 @@ function listEndsWithoutRun(context: Context): readonly TimedText[] {
   if (omitted.length === 0) return items;
   const at = omitted.reduce((latest, { last }) => Math.max(latest, last.end?.at ?? 0), 0);
   return [...items, { at, text: `The details show the end of ${plural(omitted.length, 'more problem')}.` }];
+}
+
+/** Whether the probe that no longer found the problem found another one on all of its members, so that nothing was fixed. */
+function hasGivenWay({ members, end }: ProblemRow, rows: readonly ProblemRow[]): boolean {
+  if (end?.reason !== 'cleared' || members.length === 0) return false;
+  return rows.some((next) => next.from === end.at && members.every((member) => next.members.includes(member)));
 }
 
 /** The problems of `group` have ended in the same minute, and for the same reason. */
@@ -235,11 +247,19 @@ function listOpen(context: Context): readonly string[] {
   const { subject, incident, problems } = context;
   const open = problems.filter(({ last }) => last.end === null);
   if (open.length === 0) {
-    if (incident.resolved !== null) return [];
+    if (incident.resolved !== null) return listRemaining(context);
     return [incident.mitigated === null ? 'The incident is still open.' : 'The incident is not resolved yet.'];
   }
   const which = referTo(open, context);
   if (incident.resolved === null) return [`${capitalize(which)} ${inflect(open.length, 'is', 'are')} not fixed yet.`];
   if (subject.record.isFromTimeline === true) return [`The timeline does not show the end of ${which}.`];
   return [`${capitalize(which)} ${inflect(open.length, 'was', 'were')} still open when the incident was resolved.`];
+}
+
+/** The cluster can have other problems than the incident's, so the end of those is no all-clear. */
+function listRemaining({ subject }: Context): readonly string[] {
+  const entry = subject.entries.findLast((each) => each.entry.kind === 'incident-resolved')?.entry;
+  const titles =
+    entry !== undefined && isByLockstep(entry) ? readRemaining(findEndWords(subject, 'resolved') ?? '') : [];
+  return titles.length === 0 ? [] : [`Still open when the incident was resolved: ${toVisibleLine(titles.join('; '))}.`];
 }

@@ -7,6 +7,7 @@ import { findImpact } from '../../domain/incident/incident-impact.ts';
 import type { Incident } from '../../domain/incident/incident.ts';
 import { listDowntimes, type InstanceDowntime } from '../../domain/incident/instance-downtime.ts';
 import { listRemovedMembers } from '../../domain/incident/post-mortem.ts';
+import { measureRows } from '../../domain/incident/problem-series.ts';
 import type { ReportSubject } from '../../domain/incident/report-subject.ts';
 import {
   buildSwimlanes,
@@ -19,6 +20,7 @@ import {
   type Outage,
   type Swimlane,
 } from '../../domain/incident/swimlanes.ts';
+import { isHostDown } from '../../domain/problems/sightings.ts';
 import { MINUTE_MS, type DurationRange } from '../../domain/time/units.ts';
 import { inflect, listTruncated } from '../../text/grammar.ts';
 import { formatInstanceNames } from '../../text/instance-names.ts';
@@ -28,6 +30,7 @@ import { formatRoundedDuration, formatRoundedRange, isSameLength } from './round
 
 const MAX_GROUPS = 3;
 const STORAGE_KINDS: ReadonlySet<ProblemKind> = new Set(['pool-unavailable', 'space-low', 'ceph-unhealthy']);
+const DATABASE_DISK_KINDS: ReadonlySet<ProblemKind> = new Set(['disk-low', 'disk-read-only']);
 
 export function listImpactSentences(subject: ReportSubject, incident: Incident): readonly string[] {
   const lanes = buildSwimlanes(subject);
@@ -35,8 +38,10 @@ export function listImpactSentences(subject: ReportSubject, incident: Incident):
   const sentences = [
     ...listStoppedInstances(subject, downtimes),
     ...listStorageEffect(subject),
+    ...listDatabaseEffect(subject),
     ...listApiSentences(subject, lanes),
     ...listRunningInstances(subject, downtimes),
+    ...listCutOffHost(subject, lanes, downtimes),
     ...listMissingMembers(subject, incident, lanes),
     ...listMissingInstances(incident, downtimes),
     ...subject.runs.flatMap((run) => formatInstanceFate(run) ?? []),
@@ -70,19 +75,27 @@ function listStoppedInstances({ record }: ReportSubject, downtimes: readonly Ins
 }
 
 /** The record counts an instance by its process, which goes on running while its storage fails. */
-function listStorageEffect({ record }: ReportSubject): readonly string[] {
-  const failed = record.problems.filter(({ kind, wasAlert }) => wasAlert && STORAGE_KINDS.has(kind));
+function listStorageEffect(subject: ReportSubject): readonly string[] {
+  const failed = subject.record.problems.filter(({ kind, wasAlert }) => wasAlert && STORAGE_KINDS.has(kind));
   if (failed.length === 0) return [];
   const members = [...new Set(failed.flatMap(({ member }) => member ?? []))].toSorted();
   const where = members.length === 0 ? '' : ` on ${listTruncated(members)}`;
   // Ceph's health does not say whether its clients were blocked.
   const isCertain = failed.every(({ kind }) => kind !== 'ceph-unhealthy');
-  return [
-    `Instances that use the affected storage${where} ${isCertain ? 'could not write' : 'may have been unable to write or to start'}.`,
-  ];
+  const effect = isCertain ? 'could not write' : 'may have been unable to write or to start';
+  const rows = subject.problems.filter(({ kind }) => STORAGE_KINDS.has(kind));
+  const length = rows.length === 0 ? null : formatRoundedRange(measureRows(subject, rows));
+  return [`Instances that use the affected storage${where} ${effect}${length === null ? '' : ` for ${length}`}.`];
 }
 
-/** An instance cannot be managed for as long as its member is out of service, so it gets no figure of its own. */
+/** A probe writes nothing, so it cannot see that requests fail for this reason. */
+function listDatabaseEffect({ record }: ReportSubject): readonly string[] {
+  const failed = record.problems.filter(({ kind, wasAlert }) => wasAlert && DATABASE_DISK_KINDS.has(kind));
+  const members = [...new Set(failed.flatMap(({ member }) => member ?? []))].toSorted();
+  if (members.length === 0) return [];
+  return [`Requests that write to the database may have hung or failed on ${listTruncated(members)}.`];
+}
+
 function listRunningInstances(subject: ReportSubject, downtimes: readonly InstanceDowntime[]): readonly string[] {
   const { entries, onset, record, runs } = subject;
   if (downtimes.length === 0 && record.unlisted.length === 0) {
@@ -92,9 +105,40 @@ function listRunningInstances(subject: ReportSubject, downtimes: readonly Instan
   }
   const running = downtimes.filter(({ condition }) => condition === 'unmanaged');
   return [
-    ...(running.length === 0 ? [] : [`${formatNames(running)} ${formatPastCondition('unmanaged', running.length)}.`]),
+    ...(running.length === 0 ? [] : [formatUnmanaged(running, downtimes)]),
     ...(record.isPartial === true ? ['More instances were affected than the timeline names.'] : []),
   ];
+}
+
+/**
+ * An instance cannot be managed for as long as its member is out of service, so it needs no figure of its own. Next to
+ * instances that were down for a different time, the reader would take theirs.
+ */
+function formatUnmanaged(running: readonly InstanceDowntime[], all: readonly InstanceDowntime[]): string {
+  const range = running.reduce(
+    ({ least, most }, { duration }) => ({
+      least: Math.min(least, duration.least),
+      most: Math.max(most, duration.most),
+    }),
+    { least: Infinity, most: 0 },
+  );
+  const differs = all.some(({ condition, duration }) => condition !== 'unmanaged' && !isSameLength(duration, range));
+  const length = differs ? formatRoundedRange(range) : null;
+  return `${formatNames(running)} ${formatPastCondition('unmanaged', running.length)}${length === null ? '' : ` for ${length}`}.`;
+}
+
+/** A silent host is called down, until its instances show that it has not stopped. */
+function listCutOffHost(
+  { record }: ReportSubject,
+  lanes: readonly Swimlane[],
+  downtimes: readonly InstanceDowntime[],
+): readonly string[] {
+  const [lane, other] = lanes.filter(({ segments }) => segments.some(isDowntime));
+  // With a second member out of service, the instances may be those of that member.
+  if (lane === undefined || other !== undefined || downtimes.length === 0) return [];
+  const wasCalledDown = record.problems.some((problem) => problem.member === lane.member && isHostDown(problem));
+  const hasKeptRunning = downtimes.every(({ condition, isOngoing }) => condition === 'unmanaged' && !isOngoing);
+  return wasCalledDown && hasKeptRunning ? [`${lane.member} did not restart, so it was probably only cut off.`] : [];
 }
 
 function listMissingInstances({ resolved }: Incident, downtimes: readonly InstanceDowntime[]): readonly string[] {
@@ -116,20 +160,31 @@ function listApiSentences(subject: ReportSubject, lanes: readonly Swimlane[]): r
   return [formatTotalOutage(subject, lanes, outages), ...listMembers(subject, longer)];
 }
 
-function formatTotalOutage(subject: ReportSubject, lanes: readonly Swimlane[], outages: readonly Outage[]): string {
-  const during = lanes.map(({ segments }) =>
+function listSegmentsDuring(lanes: readonly Swimlane[], outages: readonly Outage[]): readonly Swimlane['segments'][] {
+  return lanes.map(({ segments }) =>
     segments.filter(({ from, to }) => outages.some((outage) => from < outage.to && to > outage.from)),
   );
+}
+
+/** Members that Lockstep cannot reach may keep the API up, but one of three or more cannot if the others have no quorum. */
+export function isOutageCertain(
+  { states }: ReportSubject,
+  lanes: readonly Swimlane[],
+  outages: readonly Outage[],
+): boolean {
+  const during = listSegmentsDuring(lanes, outages);
   const unreachable = during.filter((segments) => segments.some(({ state }) => state === 'unreachable'));
+  const sequences = new Set(during.flat().map(({ sequence }) => sequence));
+  const hadNoQuorum = states.some(({ sequence, finding }) => finding === 'quorum-lost' && sequences.has(sequence));
+  return unreachable.length === 0 || (unreachable.length === 1 && lanes.length >= 3 && hadNoQuorum);
+}
+
+function formatTotalOutage(subject: ReportSubject, lanes: readonly Swimlane[], outages: readonly Outage[]): string {
+  const during = listSegmentsDuring(lanes, outages);
   const length = formatLength(getOutageDuration(outages, subject.gaps));
   if (during.every((segments) => segments.length > 0 && segments.every(({ state }) => state === 'unreachable')))
     return `Lockstep could not reach any member for ${length}.`;
-  // Members that Lockstep cannot reach may keep the API up, but one of three or more cannot if the others have no quorum.
-  const sequences = new Set(during.flat().map(({ sequence }) => sequence));
-  const hadNoQuorum = subject.states.some(
-    ({ sequence, finding }) => finding === 'quorum-lost' && sequences.has(sequence),
-  );
-  const isCertain = unreachable.length === 0 || (unreachable.length === 1 && lanes.length >= 3 && hadNoQuorum);
+  const isCertain = isOutageCertain(subject, lanes, outages);
   const isAllKnown = during.every((segments) => segments.some(({ state }) => state !== 'unknown'));
   const state = `${isCertain ? 'down' : 'down or unreachable'}${isAllKnown ? '' : ' on all observed members'}`;
   const [first, ...others] = outages;

@@ -33,18 +33,27 @@ function formatIncidentTitle(subject: ReportSubject, incident: Incident): string
   return `${incident.cluster}: ${shown} (${formatLength(subject, incident, shown)})`;
 }
 
-/** A bare duration is read as that of the problem in the title, so any other says that it is the incident's. */
+/**
+ * The title is in the present tense, so the length says whether it is over. A duration is read as that of the problem in
+ * the title, so any other says that it is the incident's.
+ */
 function formatLength(subject: ReportSubject, incident: Incident, title: string): string {
   const { mitigated, resolved } = incident;
   const rows = subject.problems.filter((row) => shortenTitle(row.title) === title);
-  const length = rows.length === 0 ? null : measureProblem(subject, rows);
+  const length = rows.length > 0 && spansIncident(subject, rows) ? measureProblem(subject, rows) : null;
   const own = length !== null && (isNarrow(length) || length.most === Infinity) ? formatRoundedRange(length) : null;
-  if (own !== null) return resolved === null && rows.some(({ end }) => end === null) ? `${own} so far` : own;
+  if (own !== null)
+    return resolved === null && rows.some(({ end }) => end === null) ? `${own} so far` : `lasted ${own}`;
   const start = findStart(subject, incident);
   if (resolved === null) return `incident open for ${formatRoundedDuration(subject.madeAt - start)}`;
   if (mitigated !== null && resolved.at - mitigated.at >= MINUTE_MS)
     return `mitigated after ${formatRoundedDuration(mitigated.at - start)}`;
   return `incident lasted ${formatRoundedDuration(resolved.at - start)}`;
+}
+
+/** Whether the other problems add too little time to these to show in a rounded figure. */
+function spansIncident(subject: ReportSubject, rows: readonly ProblemRow[]): boolean {
+  return measureRows(subject, subject.problems).least - measureRows(subject, rows).least < 2 * MINUTE_MS;
 }
 
 /** Prefers the downtime that the problem has caused if that is about as long, so that the title and "Impact" have one figure. */

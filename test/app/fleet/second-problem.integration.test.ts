@@ -38,7 +38,7 @@ test('a repair of one member leaves the incident of a dead host red, and the rep
   const [incident] = await team.listIncidents();
   const report = await team.readReport(incident);
   expect(incident.state).toBe('resolved');
-  expect(report).toMatch(/^# prod: m2 is down \(about 1 h 59 min\)\n/);
+  expect(report).toMatch(/^# prod: m2 is down \(lasted about 1 h 59 min\)\n/);
   expect(report).toMatch(/Severity: critical \(at first major\)/);
   expect(readRows(report, 'Problems')).toEqual([
     expect.stringMatching(/^\| m2 is down \|.*about 1 h 59 min \| Went away/),
@@ -47,6 +47,8 @@ test('a repair of one member leaves the incident of a dead host red, and the rep
   expect(readRows(report, 'Instances')[0]).toMatch(/^\| db2, web2 \| Were down \| 1 h 58 min to 1 h 59 min/);
   expect(report).toMatch(/At least one member was .* for 1 h 58 min to 2 h/);
   expect(report).toContain('db2 and web2 were down for about 1 h 59 min. The cluster API was down for about 4 min.');
+  expect(report).toContain('web3 kept running but could not be managed for about 4 min.');
+  expect(report).toContain('LXD has failed on m1. The cluster lost its quorum.');
   expect(report).toMatch(
     /- Ada started LXD on m1 at 04:30, with Ben's approval\. That fixed .*\n- m2 came back at 06:06/,
   );
