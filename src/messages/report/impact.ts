@@ -138,7 +138,11 @@ function listCutOffHost(
   if (lane === undefined || other !== undefined || downtimes.length === 0) return [];
   const wasCalledDown = record.problems.some((problem) => problem.member === lane.member && isHostDown(problem));
   const hasKeptRunning = downtimes.every(({ condition, isOngoing }) => condition === 'unmanaged' && !isOngoing);
-  return wasCalledDown && hasKeptRunning ? [`${lane.member} did not restart, so it was probably only cut off.`] : [];
+  if (!wasCalledDown || !hasKeptRunning) return [];
+  return [
+    `${lane.member} did not restart, so it was probably cut off from the network.`,
+    'Users may have been unable to reach its instances.',
+  ];
 }
 
 function listMissingInstances({ resolved }: Incident, downtimes: readonly InstanceDowntime[]): readonly string[] {
