@@ -204,7 +204,9 @@ describe.each(['snap', 'incus'] as const)('%s', (packaging) => {
     const override = `[Service]\nExecStart=\nExecStart=/bin/sh -c "sleep 4; echo Error: database is locked; exit 1"`;
     await lab.exec('m3', ['tee', `/run/systemd/system/${pkg.service}.d/fail.conf`], override);
     await lab.must('m3', 'systemctl daemon-reload');
-    expect(await run('restart lab m3', 'approve', 'paused')).toMatch(/retry only waits.*database is locked/);
+    const card = await run('restart lab m3', 'approve', 'paused');
+    expect(card).toContain('database is locked');
+    expect(card).toContain('A retry alone only waits');
     await lab.must('m3', `rm -r /run/systemd/system/${pkg.service}.d; systemctl daemon-reload`);
     const { remediation } = await readStatus();
     expect(remediation.map(({ action }) => action)).toEqual(['fix-startup-failure', 'start-daemon']);
