@@ -119,12 +119,12 @@ test('posts one notification and opens no incident when the channel has a newer 
   const from = posts.length;
   child = open(await writeConfig(`${lab.clustersYaml}    watch: {every: ${PERIOD_MS / 1000}s}\n`));
   await ask('watch on lab', 'watch');
-  const warnings = (): readonly string[] => posts.slice(from).filter((text) => text.includes('5.0/stable'));
+  const warnings = (): readonly string[] => posts.slice(from).filter((text) => text.includes('is available'));
   await lab.waitUntil('the notification is posted', async () => {
     await ask('watch list', 'watch');
     return warnings().length > 0;
   });
-  for (const fact of ['5.0.2', '502', '318', '5.0.1', '313']) expect(warnings()[0]).toContain(fact);
+  expect(warnings()[0]).toContain('LXD 5.0.2 is available for lab, which runs 5.0.1. The schema does not change.');
   const { lastLookAt } = (await ask('watch list', 'watch')).clusters[0]!;
   await lab.waitUntil('the cluster has been probed again', async () => {
     const [now] = (await ask('watch list', 'watch')).clusters;
