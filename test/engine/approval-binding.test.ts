@@ -55,14 +55,17 @@ test('a run does not start if its stored steps differ from the approved digest',
   await expectStopped(system, 'stale', 'digest-differs', 0);
 });
 
-test('a paused run does not resume if its stored steps differ from the approved digest', async () => {
-  const system = await requestRecovery(createEditedDisk());
-  await approveAndPause(system);
-  await system.crash(system.codeVersion());
-  const sent = countSentSteps(system);
-  await type(system, 'alice', 'resume retry');
-  await expectStopped(system, 'paused', 'digest-differs', sent);
-});
+test.for(['the same', 'another'])(
+  'a paused run does not resume under %s version if its stored steps differ from the approved digest',
+  async (version) => {
+    const system = await requestRecovery(createEditedDisk());
+    await approveAndPause(system);
+    await system.crash(version === 'another' ? '99.0.0' : system.codeVersion());
+    const sent = countSentSteps(system);
+    await type(system, 'alice', 'resume retry');
+    await expectStopped(system, 'paused', 'digest-differs', sent);
+  },
+);
 
 test('a paused run does not resume if its approver is removed while the cluster is being probed', async () => {
   const system = await requestRecovery(inMemory());

@@ -102,7 +102,7 @@ async function checkOtherRun({ deps }: RunContext, run: Run): Promise<RunEvent |
 }
 
 async function checkContinuation(context: RunContext, run: Run): Promise<AdmissionCheck> {
-  const damaged = checkDigest(context, run);
+  const damaged = checkDigest(run);
   if (damaged !== null) return deny('new-plan', damaged);
   const forbidden = await checkMemberAccess(context, run);
   if (forbidden !== null) return forbidden;

@@ -47,7 +47,7 @@ export async function checkStart(context: RunContext, run: Run, scope: 'start' |
   if (startsAt === undefined && now - run.expiresAt > MAX_START_DELAY_MS) return { code: 'approval-expired' };
   return (
     checkVersion(context, run) ??
-    checkDigest(context, run) ??
+    checkDigest(run) ??
     checkAccessMode(context, run) ??
     checkPermission(context, run, { scope, at: Math.max(now, startsAt ?? now) })
   );
@@ -58,13 +58,9 @@ export function checkVersion({ deps }: RunContext, { codeVersion }: Run): RunEve
   return { code: 'other-version', did: 'drafted', by: codeVersion, now: deps.codeVersion };
 }
 
-/**
- * Checks the digest only if this Lockstep version created the plan. Other versions may deserialize it differently and
- * compute a different digest.
- */
-export function checkDigest({ deps }: RunContext, run: Run): RunEvent | null {
-  const differs = run.codeVersion === deps.codeVersion && computePlanDigest(run.plan, run.compiled) !== run.digest;
-  return differs ? { code: 'digest-differs' } : null;
+/** Returns null if the stored plan and calls are those that were approved, whichever version has stored them. */
+export function checkDigest({ plan, compiled, digest }: Run): RunEvent | null {
+  return computePlanDigest(plan, compiled) === digest ? null : { code: 'digest-differs' };
 }
 
 /** Returns null unless the run follows an upgrade that has ended without success. */
