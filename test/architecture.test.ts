@@ -187,7 +187,6 @@ const PROSE_EXCEPTIONS: Readonly<Record<string, string>> = {
   'src/messages/': 'the message catalog',
   'src/text/': 'phrases that the catalog and the procedures share',
   'src/advice/': 'the text of findings, and the steps, each with its sentence next to its commands',
-  'src/lxd/legacy-script.ts': 'a shell script that runs on members',
   'src/lxd/step-sql.ts': 'SQL statements',
   'src/lxd/member-commands.ts': 'command names',
   'src/lxd/parse/sudo.ts': 'patterns for sudo output',

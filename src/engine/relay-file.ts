@@ -14,7 +14,7 @@ export interface Relay {
   readonly params: StepParamsOf<'receive-file'>;
   readonly to: MemberName;
   /** Returns what is added to every call: the approved code, the lock and the approvers. */
-  readonly getRunArguments: (member: MemberName) => CallArguments;
+  readonly runArguments: CallArguments;
   readonly exec: (member: MemberName, request: ExecRequest) => Promise<ExecOutcome>;
   /** Returns the time that is left for copying. Copying fails when there is none. */
   readonly getRemainingMs: () => number;
@@ -61,7 +61,7 @@ interface ChunkResponse {
 }
 
 async function callMember(
-  { params, getRunArguments, exec, getRemainingMs }: Relay,
+  { params, runArguments, exec, getRemainingMs }: Relay,
   member: MemberName,
   command: 'read-chunk' | 'write-chunk',
   chunk: number,
@@ -72,7 +72,7 @@ async function callMember(
   const timeoutMs = getRemainingMs();
   if (timeoutMs <= 0) return fail({ kind: 'timed-out', ...NO_OUTPUT });
   const outcome = await exec(member, {
-    call: extendCall(buildChunkCall(command, params, chunk), getRunArguments(member)),
+    call: extendCall(buildChunkCall(command, params, chunk), runArguments),
     ...(input === undefined ? {} : { input }),
     timeoutMs,
     maxOutputBytes: TRANSFER_CHUNK_BYTES + MAX_RESULT_LINE_BYTES,

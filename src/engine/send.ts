@@ -7,18 +7,17 @@ import { assertNever } from '../domain/common/assert-never.ts';
 import type { RunEvent } from '../domain/timeline/event-payloads.ts';
 import type { StepNote } from '../domain/timeline/run-details.ts';
 import { extendTimeout } from '../domain/observation/cluster-config.ts';
-import type { ExecPayload, MemberCall } from '../domain/plan/member-call.ts';
-import { findStepType, type StepParamsOf } from '../domain/plan/step-type.ts';
+import type { MemberCall } from '../domain/plan/member-call.ts';
+import type { StepParamsOf } from '../domain/plan/step-type.ts';
 import type { PlanStep } from '../domain/plan/step.ts';
 import type { Run } from '../domain/run/run.ts';
 import { mayHaveRun, mayHaveTakenEffect, requireStepRecord, type Step } from '../domain/run/steps.ts';
 import { type CallArguments, extendCall, parseCall } from '../lxd/call.ts';
-import { buildCheckCall, buildStepCall, getPlannedCode } from '../lxd/compile.ts';
-import { guardLegacyScript } from '../lxd/legacy-script.ts';
+import { buildCheckCall, buildStepCall } from '../lxd/compile.ts';
 import { formatLockOwner, type LockOwner } from '../lxd/lock.ts';
 import { isSudoRefusal } from '../lxd/parse/sudo.ts';
+import { getCodeHash } from '../lxd/program.ts';
 import { parseStepProgress, parseStepResult } from '../lxd/step-result.ts';
-import { STEP_TYPES } from '../lxd/steps.ts';
 import { buildRemoveTransfersCall, listTransferMembers } from '../lxd/transfer.ts';
 import { formatTransferProgress, formatTransferStopped } from '../messages/runs/transfer.ts';
 import type { ExecOutcome, ExecOutput, ExecRequest } from '../ports/transport.ts';
@@ -65,15 +64,10 @@ export async function sendStep(
 
 function sendCall(context: RunContext, run: Run, step: Step, approvers: readonly string[]): Promise<SendResult> {
   const text = run.compiled.find(({ id, member }) => id === step.id && member === step.member)?.text;
-  if (text === undefined) throw new Error(`run ${run.id} has no call for step ${step.key}`);
-  const call = parseCall(text);
-  if (call !== null && step.call.kind === 'receive-file')
-    return sendFile(context, run, step, { params: step.call, call, approvers });
-  const payload =
-    call === null
-      ? { text: requiresLock(step) ? guardLegacyScript(text, step.call.kind, getLockOwner(context)) : text }
-      : { call: extendCall(call, buildRunArguments(context, approvers)) };
-  return send(context, run, step, payload);
+  const call = text === undefined ? null : parseCall(text);
+  if (call === null) throw new Error(`run ${run.id} has no call for step ${step.key}`);
+  if (step.call.kind === 'receive-file') return sendFile(context, run, step, { params: step.call, call, approvers });
+  return send(context, run, step, extendCall(call, buildRunArguments(context, approvers)));
 }
 
 interface FileStep {
@@ -96,7 +90,7 @@ async function sendFile(
   const copied = await relayFile({
     params,
     to: step.member,
-    getRunArguments: (member) => ({ ...runArguments, code: getPlannedCode(run.plan, member) }),
+    runArguments: { ...runArguments, code: getCodeHash() },
     exec: (member, request) => exec(context, { member }, request),
     getRemainingMs: () => deadline - clock.monotonicMs(),
     async onProgress(copiedBytes, totalBytes) {
@@ -108,7 +102,7 @@ async function sendFile(
       return !context.draining.aborted && (await context.journal.read()).abortRequestedBy === null;
     },
   });
-  if (copied.ok) return send(context, run, step, { call: extendCall(call, { ...runArguments, sha256: copied.value }) });
+  if (copied.ok) return send(context, run, step, extendCall(call, { ...runArguments, sha256: copied.value }));
   if (copied.error.kind === 'call-failed') return readTransferFailure(context, copied.error);
   const stopped = notSent({ code: 'text', text: formatTransferStopped() }, { retriable: false });
   // After a shutdown, the next process must repeat the step, which it does not do for one that has failed.
@@ -166,7 +160,7 @@ export async function sendCleanup(
     ...options,
     ...buildRunArguments(context, approvers),
   });
-  return send(context, run, step, { call });
+  return send(context, run, step, call);
 }
 
 /** The member enforces `lock` only for steps that require it. For the others, it identifies the run in the logs. */
@@ -178,13 +172,9 @@ function getLockOwner({ deps, id }: RunContext): LockOwner {
   return { installation: deps.leaseClient.installation, run: id };
 }
 
-function requiresLock(step: PlanStep): boolean {
-  return step.effect !== 'read' && findStepType(STEP_TYPES, step)?.bypassesLock !== true;
-}
-
-async function send(context: RunContext, run: Run, step: Step, payload: ExecPayload): Promise<SendResult> {
+async function send(context: RunContext, run: Run, step: Step, call: MemberCall): Promise<SendResult> {
   const timeoutMs = computeExecTimeoutMs(context, step);
-  const outcome = await exec(context, step, { ...payload, timeoutMs, startWithinMs: timeoutMs - step.timeoutMs });
+  const outcome = await exec(context, step, { call, timeoutMs, startWithinMs: timeoutMs - step.timeoutMs });
   const rejection = findRejection(context.cluster, step.call.kind, outcome);
   if (rejection === null || outcome.kind !== 'exited') return readOutcome(context, step, outcome);
   const note = { code: 'rejected', rejection, hasNeverRun: !mayHaveRun(requireStepRecord(run, step)) } as const;

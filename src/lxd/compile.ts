@@ -13,18 +13,13 @@ const CHECK_TIMEOUT_S = 150;
  * Builds the command lines that are stored with a run and covered by its digest. Each names the step, its arguments and
  * the hash of the code that runs it. Throws on step params that no planner should produce.
  */
-export function compilePlan(plan: Pick<Plan, 'stages' | 'olderPrograms'>): readonly CompiledStep[] {
+export function compilePlan(plan: Pick<Plan, 'stages'>): readonly CompiledStep[] {
   return plan.stages
     .flatMap(({ steps }) => steps)
     .map((step) => {
-      const call = extendCall(buildStepCall(step), { code: getPlannedCode(plan, step.member) });
+      const call = extendCall(buildStepCall(step), { code: getCodeHash() });
       return { id: step.id, member: step.member, text: formatCall(call) };
     });
-}
-
-/** Returns the hash of the code that runs the plan's steps on this member. */
-export function getPlannedCode({ olderPrograms }: Pick<Plan, 'olderPrograms'>, member: string): string {
-  return olderPrograms?.find((program) => program.member === member)?.code ?? getCodeHash();
 }
 
 /** Builds the call that performs the step, with whatever code the member has. */

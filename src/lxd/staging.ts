@@ -19,9 +19,9 @@ const SESSIONS_TIMEOUT_S = 15;
  * first step. Revisions are specific to an architecture, so members may need different ones. For packages, it is a
  * version or its beginning, or empty for apt's candidate.
  */
-export function buildStageCall(revision: string, code: string = getCodeHash()): MemberCall {
+export function buildStageCall(revision: string): MemberCall {
   const target = revision === '' ? undefined : formatRevisionOrVersion(revision);
-  return buildCall('stage', { revision: target, timeout: STAGING_TIMEOUT_S, code });
+  return buildCall('stage', { revision: target, timeout: STAGING_TIMEOUT_S, code: getCodeHash() });
 }
 
 export function buildStagingProgressCall(): MemberCall {

@@ -23,9 +23,7 @@ export function formatAccessProblem(problem: AccessProblem): string {
     case 'read-only':
       return `${problem.cluster} has ssh.access: read-only.`;
     case 'program-outdated':
-      return problem.steps === undefined
-        ? `lockstep-member on ${listAll(problem.members)} is outdated and refuses every step.`
-        : `lockstep-member on ${listAll(problem.members)} is outdated, and has a known fault in the ${inflect(problem.steps.length, 'step', 'steps')} ${listAll(problem.steps.map((step) => `"${step}"`))}.`;
+      return `lockstep-member on ${listAll(problem.members)} is outdated and refuses every step.`;
     case 'disk-unwritable':
       return `The run needs a lock file on ${listAll(problem.members)}, but the file system there is ${problem.isReadOnly ? 'read-only' : 'full'}.`;
     case 'program-unreported':
@@ -44,10 +42,6 @@ export function formatAccessProblem(problem: AccessProblem): string {
 export function formatUnlocked(members: readonly { readonly member: string; readonly error?: string }[]): string {
   const error = members[0]?.error === undefined ? '' : ` (${quoteOutput(members[0].error)})`;
   return `The run goes on without a lock on ${listTruncated(members.map(({ member }) => member))}, where it has no step and cannot write one${error}.`;
-}
-
-export function formatReplacedProgram(members: readonly string[]): string {
-  return `lockstep-member on ${listAll(members)} was replaced after the plan was made, and an approval covers the exact code.`;
 }
 
 /** Says how to resolve the problems, in complete sentences. */

@@ -54,7 +54,6 @@ export function buildPlan(context: PlannerContext, request: ProcedureRequest, st
     ...findHealingChange(stages),
     ...predictShutdownWait(context, drafts),
     ...findStaleEntries(context, request.members),
-    ...findOlderPrograms(context, stages),
     instancesPolicy,
     stages,
     baseline: buildBaseline(context, request),
@@ -106,16 +105,6 @@ function findStaleEntries(
 ): { readonly staleEntries?: readonly MemberName[] } {
   const staleEntries = context.staleEntries.map(({ member }) => member).filter((name) => !named.includes(name));
   return staleEntries.length === 0 ? {} : { staleEntries };
-}
-
-function findOlderPrograms({ reached }: PlannerContext, stages: readonly PlanStage[]): Pick<Plan, 'olderPrograms'> {
-  const involved = new Set(stages.flatMap(({ steps }) => steps.map(({ member }) => member)));
-  const olderPrograms = reached.flatMap(({ member, facts: { program } }) =>
-    program?.older !== undefined && involved.has(member)
-      ? [{ member, release: program.older.release, code: program.code }]
-      : [],
-  );
-  return olderPrograms.length === 0 ? {} : { olderPrograms };
 }
 
 /** Returns the original `cluster.healing_threshold` if the stages change it. */

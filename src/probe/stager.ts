@@ -29,8 +29,6 @@ interface StageRequest {
   readonly cluster: ClusterConfig;
   /** The revision for each member. Revisions differ by architecture. */
   readonly revisions: ReadonlyMap<MemberName, string>;
-  /** The code hashes of the members that have an older program which Lockstep accepts. */
-  readonly olderCodes?: ReadonlyMap<MemberName, string>;
   readonly onProgress: (progress: ReadonlyMap<MemberName, StagingStatus>) => void;
   /** Aborting this signal cancels the downloads on the members. */
   readonly aborted?: AbortSignal;
@@ -137,7 +135,7 @@ export function createStager({ connect, timers }: StagerDeps): Stager {
         const all = cluster.members.map(async (member) => {
           const revision = revisions.get(member.name);
           if (revision === undefined) return;
-          const call = buildStageCall(revision, request.olderCodes?.get(member.name));
+          const call = buildStageCall(revision);
           state.set(member.name, await stageOnMember(transport, toSshTarget(cluster, member), call, signal));
           onProgress(state);
         });

@@ -48,7 +48,7 @@ describe.each(['shell', 'restricted'] as const)('in %s access mode', (access) =>
     relayFile({
       params: { kind: 'receive-file', run: RUN, file: 'database', from: requireMemberName('m1') },
       to: requireMemberName('m2'),
-      getRunArguments: () => ({ lock: `ops:${RUN}` }),
+      runArguments: { lock: `ops:${RUN}` },
       exec,
       getRemainingMs: () => 60_000,
       onProgress: async () => true,
@@ -139,7 +139,7 @@ describe.each(['shell', 'restricted'] as const)('in %s access mode', (access) =>
 
   test("reads nothing without the run's lock", async () => {
     publish(Buffer.from('SECRET'));
-    const refused = await relay({ getRunArguments: () => ({ lock: 'other:r456def' }) });
+    const refused = await relay({ runArguments: { lock: 'other:r456def' } });
     expect(refused).toMatchObject({ ok: false, error: { member: 'm1', outcome: { code: 4 } } });
   });
 });

@@ -2,7 +2,6 @@ import { spawn, spawnSync } from 'node:child_process';
 import { describe, expect, test } from 'vitest';
 import { buildPatchHeader, requireRunId } from '../../src/domain/common/ids.ts';
 import { buildCall } from '../../src/lxd/call.ts';
-import { guardLegacyScript } from '../../src/lxd/legacy-script.ts';
 import { buildAcquireLockCall, buildReadLockCall, buildReleaseLockCall, type LockClaim } from '../../src/lxd/lock.ts';
 import { buildCallScript } from '../../src/lxd/program.ts';
 import { parseStepResult, type StepResult } from '../../src/lxd/step-result.ts';
@@ -275,53 +274,44 @@ describeEachPackaging(({ pkg, members, commonDir, databaseDir }) => {
     });
   });
 
-  const sendCall = (root: FakeMemberRoot, { installation, run }: LockClaim) =>
-    root.call(buildCall('start', { lock: `${installation}:${run}` }));
-  const sendScript = (root: FakeMemberRoot, owner: LockClaim) =>
-    root.run(guardLegacyScript('systemctl start lxd\n', 'start', owner));
-
-  // Lockstep 0.1 supported only the snap.
-  describe.each([['a call', sendCall], ...(pkg.hasSnapd ? [['a script of Lockstep 0.1', sendScript]] : [])])(
-    'the lock check before %s',
-    (_, send) => {
-      /** Sends a step that starts LXD, and tells whether it ran or was refused without touching the member. */
-      function attempt(root: FakeMemberRoot, owner: LockClaim): 'ran' | 'refused' {
-        root.remove('calls');
-        root.remove('journal');
-        const { stdout, code } = send(root, owner);
-        if (root.calls().some((call) => call.startsWith('systemctl start'))) return 'ran';
-        expect(parseStepResult('start', stdout, code ?? -1)).toMatchObject({
-          status: 'refused',
-          values: { reason: 'taken-over' },
-        });
-        expect([root.calls(), root.journal()]).toEqual([[], []]);
-        return 'refused';
-      }
-
-      test("refuses the previous owner's steps both during and after a takeover", () => {
-        // On a member whose unit never becomes active, each start would wait for its timeout.
-        const root = members.serving();
-        acquire(root, THEIRS);
-        expect(attempt(root, THEIRS)).toBe('ran');
-        acquire(root, { ...OURS, preempts: [THEIRS] });
-        expect([attempt(root, THEIRS), attempt(root, OURS)]).toEqual(['refused', 'ran']);
-        release(root, OURS);
-        expect([attempt(root, THEIRS), attempt(root, OURS)]).toEqual(['refused', 'refused']);
+  describe('the lock check before a call', () => {
+    /** Sends a step that starts LXD, and tells whether it ran or was refused without touching the member. */
+    function attempt(root: FakeMemberRoot, { installation, run }: LockClaim): 'ran' | 'refused' {
+      root.remove('calls');
+      root.remove('journal');
+      const { stdout, code } = root.call(buildCall('start', { lock: `${installation}:${run}` }));
+      if (root.calls().some((call) => call.startsWith('systemctl start'))) return 'ran';
+      expect(parseStepResult('start', stdout, code ?? -1)).toMatchObject({
+        status: 'refused',
+        values: { reason: 'taken-over' },
       });
+      expect([root.calls(), root.journal()]).toEqual([[], []]);
+      return 'refused';
+    }
 
-      test.each([
-        ['has expired', expiredLock(OURS)],
-        ['belongs to another run of this installation', 'lockstep-marker 1 ops1-aa r000old 99999999999 900 ada\n'],
-        ['belongs to the same run of another installation', 'lockstep-marker 1 ops2-bb r123abc 99999999999 900 ada\n'],
-        ['has no valid expiry time', 'lockstep-marker 1 ops1-aa r123abc soon 900 ada\n'],
-        ['is empty', ''],
-      ])('refuses a step if the lock %s', (_case, content) => {
-        const root = members.stopped();
-        root.put(LOCK_FILE, content, 0o600);
-        expect(attempt(root, OURS)).toBe('refused');
-      });
-    },
-  );
+    test("refuses the previous owner's steps both during and after a takeover", () => {
+      // On a member whose unit never becomes active, each start would wait for its timeout.
+      const root = members.serving();
+      acquire(root, THEIRS);
+      expect(attempt(root, THEIRS)).toBe('ran');
+      acquire(root, { ...OURS, preempts: [THEIRS] });
+      expect([attempt(root, THEIRS), attempt(root, OURS)]).toEqual(['refused', 'ran']);
+      release(root, OURS);
+      expect([attempt(root, THEIRS), attempt(root, OURS)]).toEqual(['refused', 'refused']);
+    });
+
+    test.each([
+      ['has expired', expiredLock(OURS)],
+      ['belongs to another run of this installation', 'lockstep-marker 1 ops1-aa r000old 99999999999 900 ada\n'],
+      ['belongs to the same run of another installation', 'lockstep-marker 1 ops2-bb r123abc 99999999999 900 ada\n'],
+      ['has no valid expiry time', 'lockstep-marker 1 ops1-aa r123abc soon 900 ada\n'],
+      ['is empty', ''],
+    ])('refuses a step if the lock %s', (_case, content) => {
+      const root = members.stopped();
+      root.put(LOCK_FILE, content, 0o600);
+      expect(attempt(root, OURS)).toBe('refused');
+    });
+  });
 
   test("allows cleanup under the run's own expired lock, but not under another run's", () => {
     const root = members.stopped();

@@ -162,13 +162,10 @@ export const ACCESS_ADVICE: AdviceTable<keyof AccessParams> = {
     steps: ({ members }) => draftAccess(members, 'Check that ssh.access in clusters.yaml is read-only or restricted'),
   },
   'program-outdated': {
-    describe: ({ members, says: { harmful, unusable = members } }, pkg) => {
+    describe: ({ members, says: { harmful } }, pkg) => {
       const name = `lockstep-member is outdated on ${listTruncated(members)}`;
       const login = 'The update uses your own SSH login, so put USER@ before the host if that differs.';
-      const effect =
-        unusable.length === 0
-          ? 'Runs still work, except for those that need a step with a known fault.'
-          : `Every run with a step on ${listTruncated(unusable)} is refused until the program is updated, even a recovery.`;
+      const effect = `Every run with a step on ${listTruncated(members)} is refused until the program is updated, even a recovery.`;
       if (harmful === undefined) {
         return {
           name,

@@ -72,7 +72,7 @@ function checkMode(checked: CheckedMember, facts: MemberFacts | null): readonly 
   }
   const outdated = hasHarmfulProbe(program)
     ? describeHarmfulProgram(checked, getPackaging(facts ?? {}))
-    : describeOutdatedProgram(checked, program.older);
+    : describeOutdatedProgram(checked);
   return [
     program.isCurrent ? pass('program') : { id: 'program', state: 'warn', ...outdated },
     program.isForced

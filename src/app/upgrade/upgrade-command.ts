@@ -307,12 +307,7 @@ async function stageAndPlan(
   const onProgress = (progress: ReadonlyMap<MemberName, StagingStatus>): void => {
     card.show({ message: stagingMessage(buildView(progress), actions), data: null, interim: true });
   };
-  const olderCodes = new Map(
-    inspection.observation.members.flatMap(({ member, facts }) =>
-      facts?.program?.older === undefined ? [] : [[member, facts.program.code] as const],
-    ),
-  );
-  const staging = { cluster, revisions: target.revisions, olderCodes, onProgress, aborted };
+  const staging = { cluster, revisions: target.revisions, onProgress, aborted };
   const staged =
     (aborted.aborted ? undefined : await deps.stager?.stage(staging)) ?? new Map<MemberName, StagingStatus>();
   if (aborted.aborted) return endAborted();

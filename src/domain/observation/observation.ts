@@ -420,13 +420,6 @@ export interface AutostartFacts {
   readonly more: boolean;
 }
 
-export interface OlderProgram {
-  /** The version of Lockstep that has installed it. */
-  readonly release: string;
-  /** The steps that it must not run. */
-  readonly faultySteps: readonly string[];
-}
-
 /** What the member program reports about itself. */
 export interface ProgramFacts {
   /** The user ID under which the probe ran. Anything but 0 leaves most facts unreadable. */
@@ -435,8 +428,6 @@ export interface ProgramFacts {
   readonly code: string;
   /** Whether `code` is the code of this Lockstep. Always true in `shell` access mode, where Lockstep sends the code. */
   readonly isCurrent: boolean;
-  /** Set if it is not current, but can still run this Lockstep's steps. */
-  readonly older?: OlderProgram;
   /** The step groups that the member allows. Null in `shell` access mode. Empty if the member is read-only. */
   readonly groups: readonly string[] | null;
   /** Whether sshd started the program as a forced command, so that the key cannot run anything else. */

@@ -10,8 +10,7 @@ interface OnMembers {
 export interface AccessRefusals {
   /** `groups`: the step groups that the change needs. Empty if they are not known. */
   'read-only': { readonly cluster: ClusterName; readonly groups: readonly StepGroup[] };
-  /** `steps`: those that the program cannot run, if it can run others. */
-  'program-outdated': OnMembers & { readonly steps?: readonly string[] };
+  'program-outdated': OnMembers;
   /** The probe did not say which program the members have, or what it allows. */
   'program-unreported': OnMembers;
   'groups-missing': OnMembers & { readonly groups: readonly StepGroup[] };

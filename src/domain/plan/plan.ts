@@ -16,13 +16,6 @@ import type { DowngradeWarning } from './plan-params.ts';
 import type { PlanStage } from './step.ts';
 import type { PreemptedRun } from './take-over.ts';
 
-interface MemberProgram {
-  readonly member: MemberName;
-  readonly release: string;
-  /** The SHA-256 (hex) of its code. */
-  readonly code: string;
-}
-
 export interface Plan extends PlanEffects, HasPackaging {
   readonly run: RunId | null;
   readonly cluster: ClusterName;
@@ -47,8 +40,6 @@ export interface Plan extends PlanEffects, HasPackaging {
   readonly givenUp?: ExcludedMember;
   /** Configured members that are no longer in the cluster. The run treats them as not configured. */
   readonly staleEntries?: readonly MemberName[];
-  /** The members whose steps are run by the program of an earlier release. */
-  readonly olderPrograms?: readonly MemberProgram[];
   /** Set only for the `upgrade` strategy. */
   readonly upgrade?: UpgradeFacts;
   /** Runs of other Lockstep installations whose locks this run preempts. */

@@ -30,15 +30,7 @@ export function listAllowedGroups({ groups }: ProgramFacts): readonly StepGroup[
 /** Whether a member with `lockstep-member` is known to accept the steps of this group. */
 export function acceptsGroup({ facts }: MemberObservation, group: StepGroup): boolean {
   const needed = toMemberGroup(group, facts ?? {});
-  return (
-    facts?.program !== undefined &&
-    runsSteps(facts.program) &&
-    listAllowedGroups(facts.program).some((one) => one === needed)
-  );
-}
-
-function runsSteps({ isCurrent, older }: ProgramFacts): boolean {
-  return isCurrent || older !== undefined;
+  return facts?.program?.isCurrent === true && listAllowedGroups(facts.program).some((one) => one === needed);
 }
 
 /** Whether the disk is known to have no room for a lock file. */
@@ -106,23 +98,12 @@ function findProgramProblems(
   members: readonly { readonly member: MemberName; readonly program: ProgramFacts }[],
   steps: readonly MemberStep[] | null,
 ): readonly AccessProblem[] {
-  const unusable = memberNames(members.filter(({ program }) => !runsSteps(program)));
+  const outdated = memberNames(members.filter(({ program }) => !program.isCurrent));
   const needed =
-    steps === null && unusable.length === members.length
-      ? unusable
-      : unusable.filter((name) => steps?.some(({ member }) => member === name));
-  const faultySteps = new Map(members.map(({ member, program }) => [member, program.older?.faultySteps]));
-  const faulty = (steps ?? []).filter(({ member, call }) => faultySteps.get(member)?.includes(call.kind));
-  const problems: readonly AccessProblem<'program-outdated'>[] = [
-    { of: 'program-outdated', cluster, members: needed },
-    {
-      of: 'program-outdated',
-      cluster,
-      members: [...new Set(memberNames(faulty))],
-      steps: [...new Set(faulty.map(({ call }) => call.kind))],
-    },
-  ];
-  return problems.filter((problem) => problem.members.length > 0);
+    steps === null && outdated.length === members.length
+      ? outdated
+      : outdated.filter((name) => steps?.some(({ member }) => member === name));
+  return needed.length === 0 ? [] : [{ of: 'program-outdated', cluster, members: needed }];
 }
 
 function findDiskProblems(

@@ -10,9 +10,8 @@ import { buildReadOnlyProblem, findAccessProblems, isReadOnly } from '../../doma
 import type { Run } from '../../domain/run/run.ts';
 import { listRunSteps, type RunStep } from '../../domain/run/steps.ts';
 import { withoutMembers } from '../../procedures/shared/stale-entries.ts';
-import { memberNames } from '../../domain/common/ids.ts';
 import type { AdmissionDenial } from '../outcome.ts';
-import { formatAccessFixes, formatAccessProblem, formatReplacedProgram } from '../../messages/member-access.ts';
+import { formatAccessFixes, formatAccessProblem } from '../../messages/member-access.ts';
 import { reprobeCluster } from '../reprobe.ts';
 import type { RunContext } from '../run-context.ts';
 
@@ -28,26 +27,15 @@ export function checkAccessMode(context: RunContext, run: Run): RunEvent | null 
  */
 export async function checkMemberAccess(context: RunContext, run: Run): Promise<AdmissionDenial | null> {
   const cluster = getCurrentCluster(context);
-  if (cluster.ssh.access !== 'restricted') return toDenial('retry', checkAccessMode(context, run));
+  if (cluster.ssh.access !== 'restricted') return toDenial(checkAccessMode(context, run));
   const leftOut = [...listSkippedMembers(run.plan), ...(run.plan.staleEntries ?? [])];
   const { observation } = await reprobeCluster({ ...context, cluster: withoutMembers(cluster, leftOut) });
-  const steps = listRemainingSteps(run);
-  const problems = findAccessProblems(cluster, observation, steps);
-  if (problems.length > 0) return toDenial('retry', toEvent(problems));
-  const replaced = observation.members.filter(({ member, facts }) => {
-    const planned = run.plan.olderPrograms?.find((program) => program.member === member);
-    const isPlanned = planned === undefined ? facts?.program?.isCurrent : facts?.program?.code === planned.code;
-    return facts !== null && isPlanned === false && steps.some((step) => step.member === member);
-  });
-  if (replaced.length === 0) return null;
-  const members = memberNames(replaced);
-  // An update brings back the current program, but not an older one.
-  const remedy = run.plan.olderPrograms?.some(({ member }) => members.includes(member)) ? 'new-plan' : 'retry';
-  return toDenial(remedy, { code: 'text', text: formatReplacedProgram(members) });
+  const problems = findAccessProblems(cluster, observation, listRemainingSteps(run));
+  return problems.length === 0 ? null : toDenial(toEvent(problems));
 }
 
-function toDenial(remedy: AdmissionDenial['remedy'], why: RunEvent | null): AdmissionDenial | null {
-  return why === null ? null : { kind: 'denied', why: [why], remedy };
+function toDenial(why: RunEvent | null): AdmissionDenial | null {
+  return why === null ? null : { kind: 'denied', why: [why], remedy: 'retry' };
 }
 
 /** The configuration may have been reloaded since the context was created. */

@@ -3,7 +3,6 @@
  * newer than this Lockstep, so unknown lines and unknown step groups are not errors.
  */
 import type { ProgramFacts } from '../../domain/observation/observation.ts';
-import { findOlderProgram } from '../older-programs.ts';
 import { getCodeHash } from '../program.ts';
 import { findLineValue, parseCount, splitLines } from './bytes.ts';
 import { getPartText, type ProbeParts } from './part.ts';
@@ -20,13 +19,10 @@ export function parseProgram(parts: ProbeParts): ProgramFacts | null {
   const code = findLineValue(lines, 'code') ?? '';
   if (uid === null || !CODE_HASH.test(code)) return null;
   const groups = findLineValue(lines, 'groups');
-  const isCurrent = code === getCodeHash();
-  const older = isCurrent ? undefined : findOlderProgram(code);
   return {
     uid,
     code,
-    isCurrent,
-    ...(older && { older }),
+    isCurrent: code === getCodeHash(),
     groups: groups === null ? null : [...new Set(groups.split(',').filter((name) => GROUP_NAME.test(name)))],
     isForced: findLineValue(lines, 'forced') === 'yes',
   };

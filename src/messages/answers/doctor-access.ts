@@ -3,7 +3,7 @@ import { assertNever } from '../../domain/common/assert-never.ts';
 import type { StepGroup } from '../../domain/plan/step-groups.ts';
 import type { FindingData } from '../../domain/finding/finding-kinds.ts';
 import type { ClusterConfig, Member } from '../../domain/observation/cluster-config.ts';
-import type { FailedReach, OlderProgram } from '../../domain/observation/observation.ts';
+import type { FailedReach } from '../../domain/observation/observation.ts';
 import { formatMismatches, formatMissingMembersYaml } from '../../advice/shared/inventory-mismatches.ts';
 import { listAll } from '../../text/grammar.ts';
 import { formatPolicyLines, formatRestartAfterUpdate, formatSetupCommand, POLICY_PATH } from '../member-access.ts';
@@ -101,17 +101,10 @@ export function describeUnknownUser(): CheckText {
   return { detail: 'The probe did not report which user it ran as.', next: 'Run doctor again.' };
 }
 
-function formatFaultySteps({ faultySteps }: OlderProgram): string {
-  return faultySteps.length === 0 ? '' : ` except ${listAll(faultySteps.map((step) => `"${step}"`))}`;
-}
-
-export function describeOutdatedProgram({ member }: CheckedMember, older?: OlderProgram): CheckText {
+export function describeOutdatedProgram({ member }: CheckedMember): CheckText {
   const port = member.port === 22 ? '' : `-p ${member.port} `;
   return {
-    detail:
-      older === undefined
-        ? 'lockstep-member is outdated. It answers the probe, but refuses every step.'
-        : `lockstep-member is from Lockstep ${older.release}. It runs every step${formatFaultySteps(older)}.`,
+    detail: 'lockstep-member is outdated. It answers the probe, but refuses every step.',
     next: 'To update it, run this with your own login in place of ADMIN:',
     command: formatProgramUpdate(`ssh ${port}ADMIN@${member.host}`),
   };

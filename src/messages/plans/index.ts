@@ -1,7 +1,5 @@
 /** Formats the effects of a plan in full, for an approver to read in the Details view. */
-import { groupBy } from '../../domain/common/group-by.ts';
-import { memberNames } from '../../domain/common/ids.ts';
-import { joinSentences, listTruncated } from '../../text/grammar.ts';
+import { joinSentences } from '../../text/grammar.ts';
 import { type Plan, readProcedure } from '../../domain/plan/plan.ts';
 import { DAY_MS } from '../../domain/time/units.ts';
 import { formatShutdownWait } from './shutdown.ts';
@@ -20,7 +18,7 @@ export function formatPlan(plan: Plan): PlanText {
   return {
     ...effects,
     outage: joinSentences(effects.outage, formatShutdownWait(plan)),
-    warnings: [...effects.warnings, ...warnings, ...formatOlderPrograms(plan)],
+    warnings: [...effects.warnings, ...warnings],
     around: formatLockAndBackupNotes(plan),
   };
 }
@@ -35,12 +33,6 @@ function formatDescribedEffects(plan: Plan): EffectsText {
     details = [],
   } = getMessages(procedure).describe(plan, procedure);
   return { outage: downtime, instances, irreversible: [], rollback, warnings: [...warnings, ...details] };
-}
-
-function formatOlderPrograms({ olderPrograms = [] }: Plan): readonly string[] {
-  return groupBy(olderPrograms, ({ release }) => release).map(
-    (same) => `The steps on ${listTruncated(memberNames(same))} are run by lockstep-member ${same[0]?.release ?? ''}.`,
-  );
 }
 
 function formatLockAndBackupNotes({ around = [] }: Plan): readonly string[] {

@@ -41,7 +41,7 @@ describe.skipIf(skipReason !== null)(skipReason === null ? 'sshd' : `sshd (skipp
       const copied = await relayFile({
         params: { kind: 'receive-file', run: RUN, file: 'database', from: requireMemberName('m1') },
         to: requireMemberName('m2'),
-        getRunArguments: () => ({}),
+        runArguments: {},
         exec: (name, request) =>
           transport.exec(harness.world().target({ port: sshd.port, name }, { user: sshd.user, access }), request),
         getRemainingMs: () => 60_000,

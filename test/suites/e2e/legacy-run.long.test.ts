@@ -1,8 +1,8 @@
 /**
- * Continues a paused run from a data directory that Lockstep 0.1.1 wrote. Its steps are stored as shell scripts. The run
+ * Opens a paused run from a data directory that Lockstep 0.1.1 wrote. Its steps are stored as shell scripts. The run
  * had paused during verification, with every step done.
  *
- * @covers src/adapters/sqlite/migrations.ts src/engine/admission src/lxd/legacy-script.ts
+ * @covers src/adapters/sqlite/migrations.ts src/engine/admission src/engine/interruption
  */
 import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -37,27 +37,11 @@ async function openWithPausedRun(access: AccessMode, progress: 'as-stored' | 're
 }
 
 describe.skipIf(process.platform !== 'linux')('a paused run of Lockstep 0.1.1', () => {
-  test('is resumed in shell mode with its stored scripts, each change behind a lock check', async () => {
-    const { type, received, compiled } = await openWithPausedRun('shell', 'rewound');
-    const refused = await type('alice', `resume ${RUN} retry`);
-    expect(findLastData(refused, 'refusal').reasons).toMatchObject([{ code: 'approval-required' }]);
-    expect(findLastData(await type('bob', `approve ${RUN}`), 'run')).toMatchObject({ state: 'succeeded' });
-
-    for (const { id, member, text } of compiled) {
-      const sent = received.filter((one) => one.member === member && one.text.endsWith(text.trimEnd()));
-      const needsLock = !/await-|remove-patch/.test(id);
-      expect(
-        sent.map((one) => one.text.includes(`:${RUN}' ]`)),
-        `${id}@${member}`,
-      ).toEqual([needsLock]);
-    }
-  });
-
-  test('is refused in restricted mode without contacting a member', async () => {
-    const { type, received } = await openWithPausedRun('restricted', 'rewound');
+  test.each(['shell', 'restricted'])('is refused in %s mode without contacting a member', async (access) => {
+    const { type, received } = await openWithPausedRun(access, 'rewound');
     const refusal = findLastData(await type('alice', `resume ${RUN} retry`), 'refusal');
     expect(refusal.reasons).toMatchObject([
-      { code: 'not-admitted', text: expect.stringContaining('ssh.access: restricted') },
+      { code: 'not-admitted', text: expect.stringContaining('member scripts of Lockstep 0.1.1') },
     ]);
     expect(refusal.next).toContain(`abort ${RUN}`);
     expect(received).toEqual([]);

@@ -1,7 +1,7 @@
 /**
- * Repairs on real daemons in restricted mode, while another member has an older program or a disk that takes no write.
+ * Repairs on real daemons in restricted mode, while another member has an outdated program or a disk that takes no write.
  *
- * @covers src/cli/member-setup src/domain/policy/member-access.ts src/engine/lease src/lxd/older-programs.ts
+ * @covers src/cli/member-setup src/domain/policy/member-access.ts src/engine/lease
  */
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { buildSetupScript } from '../../../src/cli/member-setup/script.ts';
@@ -11,7 +11,6 @@ import { expectClusterRecovered } from '../../support/lab/assertions.ts';
 import { cleanUpTest, newDirectory, readWorkloadPids } from '../../support/lab/cluster.ts';
 import { formatConsoleResult, getRunCardJson, requireLastData, runConsole } from '../../support/lab/console.ts';
 import { readLeader } from '../../support/lab/silent-leader.ts';
-import { PREVIOUS_PROGRAM } from '../../support/member/previous-program.ts';
 import { type Lab, startLab } from '../../tools/lab/lab.ts';
 import { REVISIONS } from '../../tools/lab/machines.ts';
 
@@ -32,27 +31,26 @@ async function begin(scenario: 'downgraded-all' | 'healthy') {
   return (...commands: readonly string[]) => runConsole({ config, data, as: 'alice', commands });
 }
 
-const installPrevious = (member: string) =>
-  lab.runOnDisk(member, `cat >${PROGRAM_PATH} <<'END_OF_PROGRAM'\n${PREVIOUS_PROGRAM}END_OF_PROGRAM\n`);
-
 function expectSucceeded(end): void {
   expect(requireLastData(end, 'run').state, `${formatConsoleResult(end)}\n${getRunCardJson(end)}`).toBe('succeeded');
 }
 
-test.for([[['m1', 'm2', 'm3']], [['m2']]])('the recovery works with the previous program on %j', async ([older]) => {
+test('the recovery is refused until an outdated program has been updated', async () => {
   const type = await begin('downgraded-all');
-  await Promise.all(older.map(installPrevious));
-  const pids = await readWorkloadPids(lab);
-  expectSucceeded(await type('recover lab', '/as bob', 'approve'));
-  await expectClusterRecovered(lab, REVISIONS['501'].extensions);
-  expect(await readWorkloadPids(lab)).toEqual(pids);
+  await lab.runOnDisk('m2', `sed -i 's/^CODE_HASH=.*/CODE_HASH=${'0'.repeat(64)}/' ${PROGRAM_PATH}`);
+  expect(requireLastData(await type('recover lab'), 'refusal').reasons).toMatchObject([{ code: 'program-outdated' }]);
 
   const access = await lab.must('m2', LIST_ACCESS);
-  await Promise.all(older.map((member) => lab.runOnDisk(member, buildSetupScript({ action: 'update' }, '9.9.9'))));
+  await lab.runOnDisk('m2', buildSetupScript({ action: 'update' }, '9.9.9'));
   expect(await lab.must('m2', `${PROGRAM_PATH} version`)).toContain(getCodeHash());
   expect(await lab.must('m2', LIST_ACCESS)).toBe(access);
   const { findings } = requireLastData(await type('status lab'), 'status');
   expect(findings.map(({ kind }) => kind)).not.toContain('program-outdated');
+
+  const pids = await readWorkloadPids(lab);
+  expectSucceeded(await type('recover lab', '/as bob', 'approve'));
+  await expectClusterRecovered(lab, REVISIONS['501'].extensions);
+  expect(await readWorkloadPids(lab)).toEqual(pids);
 });
 
 const DISK_FAULTS = {

@@ -188,11 +188,10 @@ function checkRoot(context: DiagnosisContext): readonly Finding[] {
 /** An outdated program still answers the probe. See the trait `blocksRuns`. */
 function checkOutdated(context: DiagnosisContext): readonly Finding[] {
   const affected = context.reached.filter(({ facts }) => facts.program?.isCurrent === false);
-  const unusable = memberNames(affected.filter(({ facts }) => facts.program?.older === undefined));
   const harmful = memberNames(affected.filter(({ facts }) => hasHarmfulProbe(facts.program)));
   return reportIfAny(affected, {
     kind: 'program-outdated',
-    says: { cluster: context.cluster, unusable, ...(harmful.length === 0 ? {} : { harmful }) },
+    says: { cluster: context.cluster, ...(harmful.length === 0 ? {} : { harmful }) },
     severity: 'info',
     evidence: programEvidence(affected, ({ code }) => ({ shows: 'program', code })),
   });

@@ -36,8 +36,6 @@ export interface AccessParams {
   'program-refused': NoParams;
   'program-outdated': {
     readonly cluster: ClusterName;
-    /** The members whose program can run no step. All of them if Lockstep 0.5.0 or earlier has stored the finding. */
-    readonly unusable?: readonly MemberName[];
     /** The members whose program is that of Lockstep 0.3.0. */
     readonly harmful?: readonly MemberName[];
   };
