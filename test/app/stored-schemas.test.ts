@@ -17,10 +17,25 @@ const baseline = {
   ],
   changes: [{ member: 'm1', ids: ['12'] }],
 };
-const START = JSON.stringify({ baseline, heartbeats: { m1: 1 }, pids: { m1: null } });
+const START = JSON.stringify({
+  baseline,
+  heartbeats: { m1: 1 },
+  pids: { m1: null },
+  bootIds: { m1: 'b1' },
+  instances: [],
+});
 
 test('the stored start state of a run is read back unchanged', async () => {
   expect(await loadRunStart(storeWith(START), { id: 'r1' })).toEqual(JSON.parse(START));
+});
+
+test('a start state without boot IDs and instances still opens', async () => {
+  const stored = { baseline, heartbeats: {}, pids: {} };
+  expect(await loadRunStart(storeWith(JSON.stringify(stored)), { id: 'r1' })).toEqual({
+    ...stored,
+    bootIds: {},
+    instances: [],
+  });
 });
 
 test.each([START.slice(0, -1), START.replace('387', '"387"'), START.replace('"instances"', '"x"')])(

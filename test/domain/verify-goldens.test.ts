@@ -13,6 +13,7 @@ import { NO_LEFTOVERS } from '../support/observation/member-facts.ts';
 import type { ObservationSpec } from '../support/observation/observation-spec.ts';
 import { NOW, buildObservation, threeMemberSpecs, UNREACHABLE } from '../support/observation/observation.ts';
 import { downgradedAll, planAndFormat, requirePlan, stoppedAll } from '../support/decisions/planning.ts';
+import { buildStartOf } from '../support/decisions/verification.ts';
 import { RELEASES } from '../support/observation/releases.ts';
 import { SNAP_LXD } from '../../src/domain/observation/packaging.ts';
 
@@ -33,7 +34,7 @@ function look(onM2: Partial<MemberFacts> = {}, spec: Partial<ObservationSpec> = 
 function verificationGolden(second: ClusterObservation, before: ClusterObservation): Golden {
   const recoveryPlan = requirePlan(planAndFormat(before));
   const pids = { m1: 1000, m2: 1001, m3: 1002 };
-  let history = createVerifyHistory({ heartbeats: { m1: 1, m2: 1, m3: 1 }, pids });
+  let history = createVerifyHistory({ ...buildStartOf(recoveryPlan), pids });
   let unmet: readonly UnmetCondition[] = [];
   for (const observation of [look(INSTANCES), second]) {
     const diagnosis = diagnose(observation, RELEASES);

@@ -22,6 +22,7 @@ import {
   requirePlan,
   stoppedAll,
 } from '../support/decisions/planning.ts';
+import { buildStartOf } from '../support/decisions/verification.ts';
 import { RELEASES } from '../support/observation/releases.ts';
 
 const ONLINE = ['m1', 'm2', 'm3'].map((name) => ({ name, url: null, status: 'Online', message: '' }));
@@ -54,7 +55,7 @@ function unmetAfter(
   recoveryPlan: Plan = aPlan(),
   start = START,
 ): readonly string[] {
-  let history = createVerifyHistory(start);
+  let history = createVerifyHistory({ ...buildStartOf(recoveryPlan), ...start });
   let codes: readonly string[] = ['no observation'];
   for (const observation of observations) {
     const diagnosis = diagnose(observation, RELEASES);

@@ -21,7 +21,7 @@ import type { MemberSpec } from '../support/observation/observation-spec.ts';
 import { buildObservation, NOW, UNREACHABLE } from '../support/observation/observation.ts';
 import { aPlanInput, requirePlan } from '../support/decisions/planning.ts';
 import { RELEASES } from '../support/observation/releases.ts';
-import { buildHealthyHistory } from '../support/decisions/verification.ts';
+import { buildHealthyHistory, buildStartOf } from '../support/decisions/verification.ts';
 
 interface State extends Omit<MemberSpec, 'name'> {
   /** Null if the log was not read. */
@@ -268,7 +268,8 @@ describe('verification', () => {
       members,
       row: { m2: { ...LONG_SILENT, address: `10.0.0.2:${port}` }, m3: { ...LONG_SILENT, address: '10.0.0.3:1' } },
     });
-    const input = { observation, diagnosis: diagnose(observation, RELEASES), history: buildHealthyHistory() };
+    const history = buildHealthyHistory({ start: buildStartOf(planned) });
+    const input = { observation, diagnosis: diagnose(observation, RELEASES), history };
     return listUnmetConditions({ ...input, stepTypes: STEP_TYPES, plan: planned }).map(
       (unmet) => `${unmet.code === 'operation' ? unmet.says.of : unmet.code}${unmet.lasting ? '!' : ''}`,
     );
@@ -283,7 +284,8 @@ describe('verification', () => {
     expect(verify({ clusterList: [{ name: 'm1', url: null, status: 'Online', message: '' }] })).toEqual([
       'quorum-leader-unclear',
     ]);
-    expect(verify({ instances: { running: [] } })).toEqual(['instances-ended!']);
+    const records = [{ member: 'm1', names: ['web1'], stopped: [], isMoving: false }];
+    expect(verify({ instances: { running: [] }, records })).toEqual(['instances-ended!']);
     expect(verify({}, ALIVE)).toEqual(['quorum-host-answers!']);
   });
 

@@ -33,7 +33,7 @@ import {
   recordEntry,
   type RemovalSpec,
 } from '../support/observation/removal.ts';
-import { buildClusterList, buildHealthyHistory } from '../support/decisions/verification.ts';
+import { buildClusterList, buildHealthyHistory, buildStartOf } from '../support/decisions/verification.ts';
 import { SNAP_LXD } from '../../src/domain/observation/packaging.ts';
 
 type Host = Omit<MemberSpec, 'name'>;
@@ -420,7 +420,10 @@ describe('an approved plan', () => {
     const { observation, diagnosis } = aPlanInput(observe(SILENT, { facts: own }, { row }));
     const baseline = { ...approved.baseline, instances: [{ member: 'm1', pids: [77] }] };
     const input = { stepTypes: STEP_TYPES, plan: { ...approved, baseline }, observation, diagnosis };
-    const unmet = listUnmetConditions({ ...input, history: buildHealthyHistory() });
+    const unmet = listUnmetConditions({
+      ...input,
+      history: buildHealthyHistory({ start: buildStartOf({ baseline }) }),
+    });
     return unmet.map((one) => (one.code === 'operation' ? `${one.says.of} ${one.member}` : one.code));
   }
 

@@ -45,14 +45,13 @@ export function markStoppedInstances(evidence: InstanceEvidence): readonly Insta
   const outcomes = traceInstances(evidence).filter(({ member }) => !memberNames(rebooted).includes(member));
   const stopped = new Set(outcomes.flatMap(({ name, outcome }) => (outcome === 'stopped' ? name : [])));
   const isNew = ({ name, wasStopped }: InstanceAtStart): boolean => stopped.has(name) && wasStopped !== true;
-  const { instances = [] } = evidence.start;
+  const { instances } = evidence.start;
   return instances.some(isNew) ? instances.map((one) => (isNew(one) ? { ...one, wasStopped: true } : one)) : null;
 }
 
 /** Returns what has become of each instance on the members whose processes were read, both at the start and now. */
 export function traceInstances(evidence: InstanceEvidence): readonly InstanceOutcome[] {
   const { start, baseline, observation } = evidence;
-  if (start.instances === undefined) return [];
   const copies = groupCopies(observation.members);
   const { locations, stopped } = readPlacement(observation.members);
   const known = new Set(start.instances.map(({ name }) => name));
@@ -85,7 +84,7 @@ export function traceInstances(evidence: InstanceEvidence): readonly InstanceOut
 }
 
 function hasRebooted({ start }: InstanceEvidence, member: MemberName, facts: MemberFacts | null): boolean {
-  const before = start.bootIds?.[member] ?? null;
+  const before = start.bootIds[member] ?? null;
   return before !== null && facts?.bootId !== undefined && facts.bootId !== before;
 }
 
@@ -111,7 +110,7 @@ function isAutostarted(
 
 /** Returns the conditions that the member's instances do not meet. */
 export function checkInstances(evidence: InstanceEvidence, member: MemberName): readonly UnmetCondition[] {
-  const { start, baseline, observation } = evidence;
+  const { baseline, observation } = evidence;
   const pids = baseline.instances.find((entry) => entry.member === member)?.pids ?? [];
   if (pids.length === 0) return [];
   const running = observation.members.find((one) => one.member === member)?.facts?.instances?.running;
@@ -120,8 +119,6 @@ export function checkInstances(evidence: InstanceEvidence, member: MemberName): 
   const ended = pids.filter((pid) => !alive.has(pid)).length;
   if (ended === 0) return [];
   const condition = { code: 'instances-ended', member, ended, all: pids.length } as const;
-  // Lockstep 0.6.0 has saved only the PIDs, so in a run that it began, every instance must keep its process.
-  if (start.instances === undefined) return [{ ...condition, lasting: true }];
   const outcomes = traceInstances(evidence).filter((one) => one.member === member);
   const report = (of: 'died' | 'unknown' | 'shut-down', lasting: boolean): readonly UnmetCondition[] => {
     const names = outcomes.filter(({ outcome }) => outcome === of).map(({ name }) => name);

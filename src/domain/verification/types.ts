@@ -13,9 +13,8 @@ export interface StartRecord {
   readonly heartbeats: Readonly<Record<string, number | null>>;
   /** The PID of each member's daemon, or null if it was not running. */
   readonly pids: Readonly<Record<string, number | null>>;
-  /** This and `instances` are absent in a run that Lockstep 0.6.0 or earlier began. */
-  readonly bootIds?: Readonly<Record<string, string | null>>;
-  readonly instances?: readonly InstanceAtStart[];
+  readonly bootIds: Readonly<Record<string, string | null>>;
+  readonly instances: readonly InstanceAtStart[];
 }
 
 export interface InstanceAtStart {

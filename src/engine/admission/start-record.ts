@@ -24,12 +24,12 @@ export async function saveRunStart(store: Store, run: Run, start: RunStart): Pro
 }
 
 /**
- * Loads the members' state as saved when the run started. Falls back to the plan's baseline for runs from older
- * Lockstep versions, which did not save one.
+ * Loads the members' state as saved when the run started. Older Lockstep versions saved less or nothing. Their runs are
+ * never verified, but are still shown and aborted.
  */
 export async function loadRunStart(store: Store, run: Run): Promise<RunStart> {
   const text = await store.getMeta(META_KEYS.runStart(run.id));
-  if (text === null) return { baseline: run.plan.baseline, heartbeats: {}, pids: {} };
+  if (text === null) return { baseline: run.plan.baseline, heartbeats: {}, pids: {}, bootIds: {}, instances: [] };
   const start = RUN_START_SCHEMA.safeParse(parseJson(text));
   if (!start.success) throw new Error(`saved start state of run ${run.id} is corrupt`, { cause: start.error });
   return start.data;
@@ -66,7 +66,7 @@ const RUN_START_SCHEMA = z.looseObject({
   }),
   heartbeats: BY_MEMBER,
   pids: BY_MEMBER,
-  bootIds: z.record(z.string(), z.string().nullable()).exactOptional(),
+  bootIds: z.record(z.string(), z.string().nullable()).default({}),
   instances: z
     .array(
       z.object({
@@ -77,5 +77,5 @@ const RUN_START_SCHEMA = z.looseObject({
         wasStopped: z.literal(true).exactOptional(),
       }),
     )
-    .exactOptional(),
+    .default([]),
 });

@@ -17,6 +17,9 @@ const patchPlan = (facts: Partial<MemberFacts> = {}): Plan =>
 const onM2 = (facts: Partial<MemberFacts>) => buildFinalObservation({ m2: { facts } });
 const pids = (...running: readonly number[]) => ({ running: running.map((pid) => ({ pid, name: `c${pid}` })) });
 
+/** The cluster has both instances recorded as running. */
+const RECORDED = { records: [{ member: 'm2', names: ['c7', 'c8'], stopped: [], isMoving: false }] };
+
 describe('the snapd change check', () => {
   const unmetAfter = (summary: string, recoveryPlan = patchPlan()) =>
     listUnmetConditions({ plan: recoveryPlan, end: onM2({ changes: [change('7', summary)] }) });
@@ -151,9 +154,11 @@ describe('the instance and LXCFS check', () => {
     expect(unmetOnM2({ ...before, instances: pids(9, 8, 7) })).toEqual([]);
   });
 
-  test('reports how many instances stopped', () => {
-    expect(unmetOnM2({ ...before, instances: pids(8) })).toEqual([permanent('instances-ended m2', '1 of 2')]);
-    expect(unmetOnM2({ ...before, instances: pids() })).toEqual([permanent('instances-ended m2', '2 of 2')]);
+  test('names the instances that have died', () => {
+    const unmetWith = (...running: readonly number[]) =>
+      unmetOnM2({ ...before, ...RECORDED, instances: pids(...running) });
+    expect(unmetWith(8)).toEqual([permanent('instances-ended m2', 'c7 on m2 died')]);
+    expect(unmetWith()).toEqual([permanent('instances-ended m2', 'c7 and c8 on m2 died')]);
   });
 
   test('treats unreadable facts as a temporary failure', () => {
@@ -225,7 +230,9 @@ describe('the per-container LXCFS check', () => {
   });
 
   test('does not report an LXCFS that exited with its container', () => {
-    expect(unmetAfter(withContainers({ 8: 902 }))).toEqual([permanent('instances-ended m2', '1 of 2')]);
+    expect(unmetAfter({ ...withContainers({ 8: 902 }), ...RECORDED })).toEqual([
+      permanent('instances-ended m2', 'c7 on m2 died'),
+    ]);
   });
 
   test('passes if LXCFS had exited before the run or its state is unknown', () => {

@@ -39,13 +39,21 @@ export function buildFinalObservation(
 export function buildHealthyHistory(changes: Partial<VerifyHistory> = {}): VerifyHistory {
   const forAllMembers = <T>(value: T): Record<string, T> => ({ m1: value, m2: value, m3: value });
   return {
-    start: { heartbeats: forAllMembers(1), pids: forAllMembers(null) },
+    start: { heartbeats: forAllMembers(1), pids: forAllMembers(null), bootIds: {}, instances: [] },
     allReadyAt: NOW - 20_000,
     heartbeats: forAllMembers([NOW - 24_000, NOW - 14_000, NOW - 4_000]),
     heartbeatsAtReady: forAllMembers(NOW - 24_000),
     restarts: forAllMembers(0),
     ...changes,
   };
+}
+
+/** Builds the start record of a run at which the instances of the plan's baseline were running. */
+export function buildStartOf({ baseline }: Pick<Plan, 'baseline'>): VerifyHistory['start'] {
+  const instances = baseline.instances.flatMap(({ member, pids }) =>
+    pids.map((pid) => ({ member, pid, name: `c${pid}`, isRecorded: false })),
+  );
+  return { ...buildHealthyHistory().start, instances };
 }
 
 export interface VerificationSpec {
@@ -63,12 +71,13 @@ function findUnmetConditions({
   areSettingsRestored,
   ...options
 }: VerificationSpec): readonly UnmetCondition[] {
+  const plan = options.plan ?? requirePlan(planAndFormat(downgradedAll()));
   const input = {
     stepTypes: STEP_TYPES,
-    plan: options.plan ?? requirePlan(planAndFormat(downgradedAll())),
+    plan,
     observation: end,
     diagnosis: { ...diagnose(end, RELEASES), ...diagnosed },
-    history: options.history ?? buildHealthyHistory(),
+    history: options.history ?? buildHealthyHistory({ start: buildStartOf(plan) }),
   };
   return verifyFinalState(areSettingsRestored === undefined ? input : { ...input, areSettingsRestored }).unmet;
 }
