@@ -1,9 +1,11 @@
 /** `evacuate`: posts a plan to move or stop all instances of one member. */
 import { requireCluster } from '../src/app/context/cluster-lookup.ts';
+import { replyWithProblem } from '../src/app/context/error-replies.ts';
 import { defineCommand, requiredArgument } from '../src/app/parser/command-definition.ts';
+import { parseEvacuationOptions } from '../src/app/run/evacuation-mode.ts';
 import { requestOperation } from '../src/app/run/operation.ts';
 import { requireMemberName } from '../src/domain/common/ids.ts';
-import { OPERATION_OPTIONS, STOP_INSTANCES_OPTION } from './operation-options.ts';
+import { EVACUATION_MODE_OPTIONS, OPERATION_OPTIONS } from './operation-options.ts';
 
 export const evacuate = defineCommand({
   name: 'evacuate',
@@ -11,18 +13,19 @@ export const evacuate = defineCommand({
   params: {
     cluster: requiredArgument({ kind: 'cluster' }, "The member's cluster."),
     member: requiredArgument({ kind: 'member' }, 'The member to evacuate.'),
-    'stop-instances': STOP_INSTANCES_OPTION,
+    ...EVACUATION_MODE_OPTIONS,
     ...OPERATION_OPTIONS,
   },
   help: { group: 'maintain', brief: "Move a member's instances away" },
   discordCommand: 'lxd-ops',
   role: 'operate',
   isReadOnly: (values) => values['dry-run'] === true,
-  examples: ['evacuate prod m2', 'evacuate prod m2 --reason "disk swap"'],
+  examples: ['evacuate prod m2', 'evacuate prod m2 --stop-instances --reason "disk swap"'],
   synonyms: ['drain', 'lxc cluster evacuate', 'cluster evacuate'],
   handle(ctx, values) {
-    const options = values['stop-instances'] ? ({ 'stop-instances': true } as const) : {};
-    const request = { name: 'evacuate', members: [requireMemberName(values.member)], options } as const;
+    const mode = parseEvacuationOptions('evacuate', values);
+    if (!mode.ok) return replyWithProblem(ctx, mode.error);
+    const request = { name: 'evacuate', members: [requireMemberName(values.member)], options: mode.value } as const;
     return requestOperation(ctx, requireCluster(ctx.deps, values.cluster), request, values);
   },
 });

@@ -14,7 +14,8 @@ export const OPERATION_OPTIONS = {
   'dry-run': option({ kind: 'flag' }, 'Show the plan without requesting approval.'),
 } as const;
 
-export const STOP_INSTANCES_OPTION = option(
-  { kind: 'flag' },
-  'Stop the instances on their member instead of moving them. They start again when it is restored.',
-);
+export const EVACUATION_MODE_OPTIONS = {
+  'stop-instances': option({ kind: 'flag' }, 'Stop all instances on their member until it is restored.'),
+  'stop-local': option({ kind: 'flag' }, 'Stop the instances on local storage, and move those on shared storage.'),
+  'move-instances': option({ kind: 'flag' }, 'Also move the instances on local storage, which copies their disks.'),
+} as const;

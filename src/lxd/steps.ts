@@ -420,7 +420,7 @@ export const STEP_TYPES: { readonly [K in StepKind]: StepType<StepParamsOf<K>> }
   evacuate: {
     effect: 'once',
     ...POLLED,
-    buildArguments: ({ run, stopsInPlace }) => ({ run: requireRunId(run), stop: stopsInPlace ? 'yes' : undefined }),
+    buildArguments: ({ run, stops }) => ({ run: requireRunId(run), stop: stops }),
   },
   /** Reboots an evacuated host, and is done when the host has a new boot ID. */
   reboot: {

@@ -54,6 +54,9 @@ export const META_KEYS = {
   /** The cluster, run or incident that a chat message is about, unless the message is a stored card. */
   threadSubject: (platform: string, channel: string, message: string) => `thread:${platform}:${channel}:${message}`,
 
+  /** The command of a button whose token is too short for it. */
+  buttonCommand: (signature: string) => `button:${signature}`,
+
   /** The problems and instances that the incident owns. */
   incidentRecord: (incident: IncidentId) => `incident-record:${incident}`,
 

@@ -242,6 +242,7 @@ const STOP_CAUSES = {
   device: 'a device cannot be moved',
   'no-target': 'no other member can take it',
   requested: '--stop-instances',
+  'local-disk': 'on local storage',
 };
 
 const UNKNOWN_SUBJECTS = { mode: 'mode', device: 'device', pool: 'driver of the pool', placement: 'placement group' };

@@ -3,58 +3,15 @@
  *
  * @covers src/lxd/member/steps
  */
-import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { text } from 'node:stream/consumers';
-import { describe, expect, onTestFinished, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import type { StepParams } from '../../src/domain/plan/step-kinds.ts';
-import { buildCheckCall, buildStepCall } from '../../src/lxd/compile.ts';
-import { buildCallScript } from '../../src/lxd/program.ts';
-import { buildLayout } from '../../src/simulator/host/layout.ts';
-import { spawnScript } from '../../src/simulator/host/run-script.ts';
 import { POWER_KEY } from '../../src/simulator/model/evacuation.ts';
-import { requireMember } from '../../src/simulator/model/world.ts';
-import { runSimulator } from '../../src/simulator/run.ts';
+import { openCluster } from '../support/member/simulated-steps.ts';
 import { RUN } from '../support/member/step-members.ts';
 
 const EVACUATE: StepParams = { kind: 'evacuate', run: RUN, waitS: 60 };
 const RESTORE: StepParams = { kind: 'restore', run: RUN, waitS: 60 };
 const REBOOT: StepParams = { kind: 'reboot', run: RUN, bootId: '00000003-0000-4000-8000-000000000001', waitS: 60 };
-
-async function openCluster(scenario: string) {
-  const dir = mkdtempSync(join(tmpdir(), 'lockstep-steps-'));
-  const simulator = await runSimulator({ scenario, dir });
-  onTestFinished(async () => {
-    await simulator.close();
-    rmSync(dir, { recursive: true, force: true });
-  });
-  const { state } = simulator.world;
-  async function call(member: string, memberCall): Promise<string> {
-    const child = spawnScript(buildLayout(dir), member, `export REHEARSAL_ROOT=1\n${buildCallScript(memberCall)}`);
-    const [output, errors] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'close')]);
-    expect(errors).toBe('');
-    return output.trim().replace(/^lockstep-result \S+ status=/, '');
-  }
-  const send = (member: string, step: StepParams) => call(member, buildStepCall({ call: step, timeoutMs: 120_000 }));
-  const check = (member: string, step: StepParams) => call(member, buildCheckCall({ call: step }));
-  return {
-    send,
-    check,
-    member: (name: string) => requireMember(state, name),
-    /** Sends a step and polls its check, as the engine does. */
-    async finish(member: string, step: StepParams): Promise<string> {
-      let result = await send(member, step);
-      while (/^(?:waiting|unknown)/.test(result)) result = await check(member, step);
-      return result;
-    },
-    running: (name: string) =>
-      requireMember(state, name)
-        .instances.flatMap((instance) => (instance.pid === null ? [] : instance.name))
-        .sort(),
-  };
-}
 
 describe.skipIf(process.platform !== 'linux')('on a simulated member', () => {
   test('an evacuation, a reboot and a restore return every instance, and the reboot is requested once', async () => {

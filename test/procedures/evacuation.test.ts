@@ -115,7 +115,7 @@ const withOperation = (ageMs: number) => ({
   operations: ok([{ id: 'a', class: 'task', description: 'Backing up instance', createdAt: NOW - ageMs }]),
 });
 
-describe.each(['evacuate m2', 'reboot m2'])('%s', (line) => {
+describe.each(['evacuate m2 --move-instances', 'reboot m2 --move-instances'])('%s', (line) => {
   test.each([
     ['an ephemeral instance', withInstances({ isEphemeral: true }), 'ephemeral'],
     ['a disk that crashes LXD', withInstances({ devices: [buildDevice({})] }), 'evacuation-crash'],
@@ -173,10 +173,15 @@ describe.each(['evacuate m2', 'reboot m2'])('%s', (line) => {
     ]);
   });
 
-  test.each(['', ' --stop-instances'])('refuses%s an empty member that LXD 5.21.4 would not evacuate', (option) => {
-    const members = { m1: { build: '5.21.4' }, m2: { build: '5.21.4', ...POOL_DOWN }, m3: { build: '5.21.4' } };
-    expect(listReasons(plan(line + option, { members }))).toContain('resources-unavailable');
-  });
+  test.each(['--move-instances', '--stop-instances'])(
+    'refuses an empty member that LXD 5.21.4 would not evacuate, with %s',
+    (option) => {
+      const members = { m1: { build: '5.21.4' }, m2: { build: '5.21.4', ...POOL_DOWN }, m3: { build: '5.21.4' } };
+      expect(listReasons(plan(line.replace('--move-instances', option), { members }))).toContain(
+        'resources-unavailable',
+      );
+    },
+  );
 
   test('refuses while an instance runs twice', () => {
     const running = { facts: { instances: { running: [{ pid: 7, name: 'web1' }] } } };
@@ -207,11 +212,13 @@ describe.each(['evacuate m2', 'reboot m2'])('%s', (line) => {
 describe('evacuate', () => {
   test('predicts the fate of each instance, and counts those that are interrupted', () => {
     const vm = { name: 'vm', type: 'virtual-machine', isStateful: true } as const;
-    const result = plan('evacuate m2', { hosts: { m2: withInstances({}, vm, { name: 'db', evacuateMode: 'stop' }) } });
+    const result = plan('evacuate m2 --move-instances', {
+      hosts: { m2: withInstances({}, vm, { name: 'db', evacuateMode: 'stop' }) },
+    });
     expect(listStages(result)).toEqual(['evacuate m2 if ok-to-evacuate']);
     expect(requirePlan(result).instancesStopped).toBe(2);
     expect(describeImpact(result).instances).toMatch(
-      /^db: stopped until .* web1: stopped, copied .* vm: moved live\. Users must not move them meanwhile\.$/,
+      /^db: stopped until .* web1: stopped, copied .* vm: moved live\.$/,
     );
   });
 
@@ -278,7 +285,8 @@ describe('with a member that answers heartbeats but cannot be probed', () => {
   }
 
   test('an evacuation warns that instances may move there, and does not claim that it is offline', () => {
-    expect(listWarnings('evacuate m2')).toEqual([
+    expect(listWarnings('evacuate m2 --move-instances')).toEqual([
+      expect.stringContaining('misplace the disk'),
       expect.stringContaining('may move instances of m2 to m3, which could not be probed'),
       expect.stringContaining('m3 is offline, cut off or could not be probed'),
     ]);
@@ -343,7 +351,8 @@ describe('reboot', () => {
 
   test('warns of an instance that LXD returns only to another evacuated member', () => {
     const hosts = { m2: withInstances({}, { name: 'guest', origin: 'm3' }) };
-    expect(describeImpact(plan('reboot m2', { evacuated: 'm3', hosts })).warnings).toEqual([
+    expect(describeImpact(plan('reboot m2 --move-instances', { evacuated: 'm3', hosts })).warnings).toEqual([
+      expect.stringContaining('misplace the disk'),
       expect.stringMatching(/: guest\.$/),
     ]);
   });
@@ -518,10 +527,6 @@ test("reboot is refused if a package's version could not be read", () => {
 
 describe.for(['evacuate', 'reboot'])('%s --stop-instances', (name) => {
   const request = `${name} m2 --stop-instances`;
-  const { api } = buildInput({}).observation.members[1].facts;
-  const members = {
-    m2: { facts: { api: { ...api, extensions: api.extensions.with(0, 'clustering_evacuation_mode') } } },
-  };
 
   test('sends the mode, and counts every running instance, even one that could move live', () => {
     const hosts = {
@@ -531,20 +536,20 @@ describe.for(['evacuate', 'reboot'])('%s --stop-instances', (name) => {
         { name: 'off', isRunning: false },
       ),
     };
-    const result = plan(request, { members, hosts });
+    const result = plan(request, { hosts });
     const { stages, instancesStopped } = requirePlan(result);
-    expect(STEP_TYPES.evacuate.buildArguments(stages[0].steps[0].call)).toMatchObject({ stop: 'yes' });
+    expect(STEP_TYPES.evacuate.buildArguments(stages[0].steps[0].call)).toMatchObject({ stop: 'all' });
     expect([instancesStopped, describeImpact(result).instances]).toEqual([
       2,
       expect.stringMatching(/^2 instances will be stopped/),
     ]);
-    expect(revalidatePlan(requirePlan(result), buildInput({ members, hosts }), STEP_TYPES).kind).toBe('holds');
+    expect(revalidatePlan(requirePlan(result), buildInput({ hosts }), STEP_TYPES).kind).toBe('holds');
   });
 
   test.for([{ backups: ['web/backup0'] }, { evacuateMode: 'live-migrate' }])(
     'is offered for an instance with %o',
     (fields) => {
-      expect(plan(`${name} m2`, { members, hosts: { m2: withInstances(fields) } })).toMatchObject({
+      expect(plan(`${name} m2 --move-instances`, { hosts: { m2: withInstances(fields) } })).toMatchObject({
         next: { lockstep: { command: { name, members: ['m2'], options: { 'stop-instances': true } } } },
       });
     },
@@ -555,14 +560,92 @@ describe.for(['evacuate', 'reboot'])('%s --stop-instances', (name) => {
     'is neither offered nor planned for an instance with %o',
     (fields) => {
       const hosts = { m2: withInstances(fields) };
-      expect(JSON.stringify(plan(`${name} m2`, { members, hosts }))).not.toContain('stop-instances');
-      expect(listStages(plan(request, { members, hosts }))).toEqual(['not-ok-to-stop']);
+      expect(JSON.stringify(plan(`${name} m2`, { hosts }))).not.toContain('stop-instances');
+      expect(listStages(plan(request, { hosts }))).toEqual(['not-ok-to-stop']);
     },
   );
+});
 
-  test('is refused if the daemon would ignore the mode', () => {
-    expect(plan(request)).toMatchObject({
-      reasons: [{ says: { of: 'no-stop-mode' } }],
+describe('local disks', () => {
+  const POOLS = [
+    { name: 'local', driver: 'zfs' },
+    { name: 'remote', driver: 'ceph' },
+  ];
+  const ON_CEPH = { devices: [buildDevice({ name: 'root', isRootDisk: true, pool: 'remote' })] };
+  const LIVE = { name: 'vm', type: 'virtual-machine', isStateful: true } as const;
+  const hosting = (...instances: readonly Partial<MemberInstance>[]) => ({
+    workload: ok(buildWorkload({ pools: POOLS, instances: instances.map(buildInstance) })),
+  });
+  const BOTH_KINDS = { hosts: { m2: hosting({}, { name: 'db', ...ON_CEPH }, { ...LIVE, ...ON_CEPH }) } };
+
+  function describeEvacuation(result: PlannerResult) {
+    const { stages, operation } = requirePlan(result);
+    const { fates } = operation.details.hosts?.[0] ?? operation.details;
+    const { stop } = STEP_TYPES.evacuate.buildArguments(stages[0].steps[0].call);
+    return { stop, ...Object.fromEntries(fates.map(({ name, fate }) => [name, fate.kind])) };
+  }
+
+  test.for([
+    ['reboot m2', { stop: 'local', web1: 'stopped', db: 'migrated', vm: 'live-migrated' }],
+    ['evacuate m2 --stop-local', { stop: 'local', web1: 'stopped', db: 'migrated', vm: 'live-migrated' }],
+    ['reboot m2 --stop-instances', { stop: 'all', web1: 'stopped', db: 'stopped', vm: 'stopped' }],
+    ['reboot m2 --move-instances', { stop: undefined, web1: 'migrated', db: 'migrated', vm: 'live-migrated' }],
+  ] as const)('%s on a member with both kinds of storage', ([line, expected]) => {
+    expect(describeEvacuation(plan(line, BOTH_KINDS))).toEqual(expected);
+  });
+
+  test('a reboot moves no instance that is not running', () => {
+    const hosts = { m2: hosting({ isRunning: false }) };
+    expect(describeEvacuation(plan('reboot m2', { hosts }))).toMatchObject({ web1: 'unaffected' });
+  });
+
+  test.for([
+    ['only local ones', { hosts: { m2: hosting({}) } }, ['stop-instances', 'move-instances']],
+    ['one that is not running', { hosts: { m2: hosting({ isRunning: false }) } }, ['stop-instances', 'move-instances']],
+    ['both kinds', BOTH_KINDS, ['stop-local', 'move-instances']],
+  ] as const)('evacuate asks what to do with %s', ([, state, choices]) => {
+    expect(plan('evacuate m2', state).reasons).toMatchObject([
+      { code: 'choice-required', says: { instances: [{ name: 'web1' }], choices } },
+    ]);
+  });
+
+  test('evacuate asks nothing if no local instance could move, and still copies no disk', () => {
+    const hosts = { m2: hosting({ evacuateMode: 'stop' }, { name: 'db', ...ON_CEPH }) };
+    expect(describeEvacuation(plan('evacuate m2', { hosts }))).toEqual({
+      stop: 'local',
+      web1: 'stopped',
+      db: 'migrated',
     });
+  });
+
+  test.for(['evacuate', 'reboot'])('%s never stops a live migration silently, also not at its gate', (name) => {
+    const state = { hosts: { m2: hosting(LIVE) } };
+    const asked = [{ code: 'choice-required', says: { instances: [{ name: 'vm' }] } }];
+    expect(plan(`${name} m2`, state).reasons).toMatchObject(asked);
+    const { operation, stages } = requirePlan(plan(`${name} m2`));
+    expect(checkStageGate(buildInput(state), operation, stages[0].gate, 'm2')).toMatchObject(asked);
+    expect(describeEvacuation(plan(`${name} m2 --stop-local`, state))).toMatchObject({ vm: 'stopped' });
+  });
+
+  test('a restore copies one back only on request, and a reboot leaves that to a restore', () => {
+    const hosts = { m2: DISPLACED, m3: hosting({ origin: 'm2' }) };
+    const next = { lockstep: { command: { name: 'restore', members: ['m2'], options: { 'move-instances': true } } } };
+    expect(plan('restore m2', { evacuated: 'm2', hosts })).toMatchObject({
+      reasons: [{ code: 'choice-required' }],
+      next,
+    });
+    expect(plan('reboot m2', { hosts })).toMatchObject({ reasons: [{ says: { of: 'copies-back' } }], next });
+    expect(plan('restore m2 --move-instances', { evacuated: 'm2', hosts }).kind).toBe('plan');
+    const shared = { m2: DISPLACED, m3: hosting({ origin: 'm2', ...ON_CEPH }) };
+    expect(plan('restore m2', { evacuated: 'm2', hosts: shared }).kind).toBe('plan');
+  });
+});
+
+test.for(['restore m2', 'evacuate m2', 'reboot m2'])('%s waits for an evacuation that is still running', (line) => {
+  const evacuation = { id: 'a', class: 'task', description: 'Evacuating cluster member', createdAt: NOW, isMove: true };
+  const hosts = { m2: { ...withInstances({}), operations: ok([evacuation]) } };
+  expect(plan(line, { evacuated: 'm2', hosts })).toMatchObject({
+    reasons: [{ code: 'evacuation-running' }],
+    next: { lockstep: { role: 'follows', command: { name: line.split(' ')[0] } } },
   });
 });

@@ -8,7 +8,13 @@ import { getPackaging } from '../../src/domain/observation/packaging.ts';
 import type { ExecOutcome, ExecRequest } from '../../src/ports/transport.ts';
 import { killDaemon } from '../../src/simulator/model/advance.ts';
 import { updateClusterCertificate, writeKeyPair } from '../../src/simulator/model/certificates.ts';
-import { beginStateChange, runInstanceStart, runOfflineMove } from '../../src/simulator/model/evacuation.ts';
+import {
+  beginStateChange,
+  getRootPool,
+  runInstanceStart,
+  runOfflineMove,
+  withoutKey,
+} from '../../src/simulator/model/evacuation.ts';
 import { createKeyPair } from '../../src/simulator/model/key-pair.ts';
 import { listRaftNodes, loadLocalDatabase } from '../../src/simulator/model/local-database.ts';
 import { removeMember } from '../../src/simulator/model/membership.ts';
@@ -16,7 +22,7 @@ import { listMemberOperations, listRunningOperations } from '../../src/simulator
 import { getBootId, requestReboot } from '../../src/simulator/model/reboot.ts';
 import { recoverFromQuorumLoss } from '../../src/simulator/model/recovery.ts';
 import { isEvacuated, listNodeRows } from '../../src/simulator/model/tables.ts';
-import type { SimulatedMember } from '../../src/simulator/model/types.ts';
+import type { MemberOperation, SimulatedMember } from '../../src/simulator/model/types.ts';
 import {
   reloadUnit,
   startShutdownUnit,
@@ -126,18 +132,37 @@ function findSignOfLife(call: Call, { mayRefuse }): Outcome {
   return ports[0].state === 'answers' ? 'failed reason=member-answers' : undefined;
 }
 
+function isRunningStateChange({ action, endedAt }: MemberOperation): boolean {
+  return endedAt === null && (action === 'evacuate' || action === 'restore');
+}
+
+/** Gives the instances of the step's scope `cluster.evacuate=stop`, and returns a function that reverts that. */
+function keepInstancesInPlace({ member, args }: Call): () => void {
+  const kept = listRecordedInstances(member)
+    .filter((instance) => args.stop === 'all' || (args.stop === 'local' && getRootPool(instance) === 'local'))
+    .map((instance) => ({ instance, mode: instance.config?.['cluster.evacuate'] }));
+  for (const { instance } of kept) instance.config = { ...instance.config, 'cluster.evacuate': 'stop' };
+  return () => {
+    for (const { instance, mode } of kept)
+      instance.config = { ...withoutKey(instance, 'cluster.evacuate'), ...(mode && { 'cluster.evacuate': mode }) };
+  };
+}
+
 function changeMemberState(action: 'evacuate' | 'restore'): Step {
   const hasState = (call: Call, one: typeof action): boolean =>
     isEvacuated(getGroup(call.world.state, call.member).database, call.member.name) === (one === 'evacuate');
   return {
     writesFiles: true,
     async run(call) {
+      if (listMemberOperations(call.world).some(isRunningStateChange)) return 'failed reason=maintenance-running';
       // LXD restores only an evacuated member.
       for (const one of action === 'restore' ? (['evacuate', action] as const) : [action]) {
         if (!isOnline(call)) return 'refused reason=not-serving';
         if (hasState(call, one)) continue;
+        const revertModes = keepInstancesInPlace(call);
         const operation = beginStateChange(call.world, call.member, one);
         await call.until(() => !listRunningOperations(call.world, call.member).includes(operation), 60);
+        revertModes();
         if (operation.endedAt === null || operation.error !== null) return `failed reason=${action}-failed`;
       }
       return undefined;

@@ -1,7 +1,8 @@
 /** What Lockstep says and advises about evacuations, automatic healing and operations that never end. */
+import { MAX_OPERATION_MS } from '../../domain/cluster/operations.ts';
 import type { EvacuationParams } from '../../domain/finding/kinds/evacuation.ts';
 import { buildNextCommand } from '../../domain/remediation/next-command.ts';
-import { buildPart, draftFix, draftManual, draftRestart, draftSymptom } from '../shared/step-drafts.ts';
+import { buildPart, draftFix, draftManual, draftRestart, draftSymptom, draftWait } from '../shared/step-drafts.ts';
 import { runOn } from '../../procedures/shared/manual-commands.ts';
 import { inflect, listTruncated, quoteOutput } from '../../text/grammar.ts';
 import { formatDuration } from '../../text/time.ts';
@@ -11,12 +12,12 @@ import { draftRestore } from '../shared/membership-steps.ts';
 export const EVACUATION_ADVICE: AdviceTable<keyof EvacuationParams> = {
   'member-evacuated': {
     describe: ({ members, says }, pkg) => {
-      const { stuck, healed } = says;
+      const { stuck, healed, ongoing } = says;
       const count = members.length;
       return {
         ...nameEvacuation(members, says),
         cause:
-          `${formatEvacuationCause(members, healed)} Until ${inflect(count, 'it is', 'they are')} restored, ` +
+          `${formatEvacuationCause(members, healed, ongoing?.members)} Until ${inflect(count, 'it is', 'they are')} restored, ` +
           `${pkg.product} starts no instance there and places no new ones there. ` +
           `Other members ignore an evacuated member when they compare versions, and ${pkg.product} lists it as evacuated even if it is stuck. ` +
           `An evacuated member still compares its version with all others when it starts.` +
@@ -25,7 +26,12 @@ export const EVACUATION_ADVICE: AdviceTable<keyof EvacuationParams> = {
             : ` While it is offline, changes that need every member fail, such as creating a network or a storage pool.`),
       };
     },
-    steps: ({ members }, { input }) => {
+    steps: ({ members: all, says: { ongoing } }, { input }) => {
+      const members = all.filter((member) => ongoing?.members.includes(member) !== true);
+      if (members.length === 0) {
+        const text = `Wait until the evacuation of ${listTruncated(all)} has finished`;
+        return draftWait(all, text, { afterMs: MAX_OPERATION_MS });
+      }
       // That finding's step is required, and must not make the restore of other members so.
       const occupied = input.diagnosis.findings.flatMap((one) =>
         one.kind === 'instance-stray' && one.says.of === 'evacuated' ? one.members : [],
@@ -111,13 +117,22 @@ export const EVACUATION_ADVICE: AdviceTable<keyof EvacuationParams> = {
 
 function nameEvacuation(
   members: readonly string[],
-  { stuck, silentMs, stopped }: EvacuationParams['member-evacuated'],
+  { stuck, silentMs, stopped, ongoing }: EvacuationParams['member-evacuated'],
 ): Omit<FindingText, 'cause'> {
   const named = stuck.length > 0 ? stuck : members;
   const name = `${listTruncated(named)} ${inflect(named.length, 'is', 'are')} evacuated`;
   if (stuck.length > 0) {
     if (silentMs === null) return { name: `${name} and not online` };
     return { name: `${name} and offline`, details: `no heartbeat for ${formatDuration(silentMs)}` };
+  }
+  if (ongoing !== undefined) {
+    const { members: busy, running } = ongoing;
+    return {
+      name: `${listTruncated(busy)} ${inflect(busy.length, 'is', 'are')} being evacuated`,
+      ...(running.length > 0 && {
+        details: `${listTruncated(running)} still ${inflect(running.length, 'runs', 'run')} there`,
+      }),
+    };
   }
   if (stopped === undefined) return { name };
   return {
@@ -126,7 +141,13 @@ function nameEvacuation(
   };
 }
 
-function formatEvacuationCause(members: readonly string[], healed: readonly string[] | undefined): string {
+function formatEvacuationCause(
+  members: readonly string[],
+  healed: readonly string[] | undefined,
+  ongoing: readonly string[] = [],
+): string {
+  if (ongoing.length > 0)
+    return `A move of instances away from ${listTruncated(ongoing)} is in progress. A member counts as evacuated from the moment its evacuation begins.`;
   const subject = `${listTruncated(members)} ${inflect(members.length, 'was', 'were')} evacuated`;
   if (healed === undefined) return `${subject} for maintenance.`;
   if (healed.length === 0) return `${subject}, either by an administrator or by automatic healing.`;

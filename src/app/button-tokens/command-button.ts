@@ -1,8 +1,10 @@
 /**
  * Buttons that run a command, with the permissions of the user who clicks. The token contains the command text and this
- * installation's signature, so nothing is stored and old cards keep working.
+ * installation's signature, so old cards keep working. Only a command that is too long for a token is stored.
  */
 import type { Action, InputPrompt } from '../../chat/message.ts';
+import { META_KEYS } from '../../ports/meta-keys.ts';
+import type { Store } from '../../ports/store.ts';
 import { deriveToken } from './action-token.ts';
 import { ACCEPTANCE_TEXT } from '../../messages/acceptance.ts';
 
@@ -12,6 +14,12 @@ import { ACCEPTANCE_TEXT } from '../../messages/acceptance.ts';
  */
 const MAX_TOKEN_LENGTH = 74;
 const SIGNATURE_LENGTH = 12;
+const STORED_PREFIX = 'stored:';
+
+interface TokenDeps {
+  readonly store: Store;
+  readonly tokenKey: string;
+}
 
 export interface CommandButton {
   readonly label: string;
@@ -38,12 +46,27 @@ export function getCommandLabel(line: string): string {
 
 /** Builds the actions for the buttons, omitting any whose command does not fit in a token. */
 export function buildCommandActions(key: string, buttons: readonly CommandButton[]): readonly Action[] {
-  return buttons.flatMap(({ label, line, style = 'plain', ask }) => {
-    const token = `do:${signCommand(key, line)}:${line}`;
-    return token.length > MAX_TOKEN_LENGTH
-      ? []
-      : [{ label, style, token, confirm: null, command: line, ...(ask && { ask }) }];
+  return buttons.map((button) => buildAction(key, button)).filter(({ token }) => token.length <= MAX_TOKEN_LENGTH);
+}
+
+/** Builds an action for every button, also if its command repeats a user's text and is too long for a token. */
+export async function storeCommandActions(
+  { store, tokenKey }: TokenDeps,
+  buttons: readonly CommandButton[],
+): Promise<readonly Action[]> {
+  const actions = buttons.map(async (button) => {
+    const action = buildAction(tokenKey, button);
+    if (action.token.length <= MAX_TOKEN_LENGTH) return action;
+    const signature = signCommand(tokenKey, button.line);
+    await store.setMeta(META_KEYS.buttonCommand(signature), button.line);
+    return { ...action, token: `${STORED_PREFIX}${signature}` };
   });
+  return Promise.all(actions);
+}
+
+function buildAction(key: string, { label, line, style = 'plain', ask }: CommandButton): Action {
+  const token = `do:${signCommand(key, line)}:${line}`;
+  return { label, style, token, confirm: null, command: line, ...(ask && { ask }) };
 }
 
 /** With several warnings, the button lists them. */
@@ -61,10 +84,11 @@ export function toAcceptButton(cluster: string, id: string): Omit<CommandButton,
   return { line: `watch accept ${cluster} ${id}`, ask: { ...ACCEPTANCE_TEXT.prompt(), required: true } };
 }
 
-/** Returns the command in a token, or null if the token is of another type or its signature is invalid. */
-export function parseCommandToken(key: string, token: string): string | null {
+/** Returns the command of a token, or null if the token is of another type or its signature is invalid. */
+export async function loadTokenCommand({ store, tokenKey }: TokenDeps, token: string): Promise<string | null> {
+  if (token.startsWith(STORED_PREFIX)) return store.getMeta(META_KEYS.buttonCommand(token.slice(STORED_PREFIX.length)));
   const [, signature, line] = /^do:([\w-]+):(.+)$/s.exec(token) ?? [];
-  return line !== undefined && signature === signCommand(key, line) ? line : null;
+  return line !== undefined && signature === signCommand(tokenKey, line) ? line : null;
 }
 
 function signCommand(key: string, line: string): string {

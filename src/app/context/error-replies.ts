@@ -1,4 +1,5 @@
 /** Renders and sends the two error replies that all command handlers share: refusals and problems. */
+import type { Action } from '../../chat/message.ts';
 import { problemData, problemMessage, refusalData, refusalMessage } from '../../chat/views/answers.ts';
 import type { RefusalCode } from '../../domain/finding/refusal-codes.ts';
 import type { Problem } from '../../domain/common/problem.ts';
@@ -9,9 +10,9 @@ import { getPackaging } from '../../domain/observation/packaging.ts';
 import { findCluster } from './cluster-lookup.ts';
 import { listOnePerPerson } from '../../domain/policy/policy.ts';
 
-export function renderRefusal(title: string, refusal: Refusal): RenderedMessage {
+export function renderRefusal(title: string, refusal: Refusal, actions: readonly Action[] = []): RenderedMessage {
   const pkg = getPackaging(refusal);
-  return { message: refusalMessage(title, refusal, pkg), data: refusalData(refusal, pkg) };
+  return { message: refusalMessage(title, refusal, pkg, actions), data: refusalData(refusal, pkg) };
 }
 
 export function renderProblem(problem: Problem): RenderedMessage {

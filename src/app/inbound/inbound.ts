@@ -19,7 +19,7 @@ import { buildClusterRefusal, findRoleRefusal, visibleClusters } from '../contex
 import { createCommandContext, type CommandContext } from '../context/command-context.ts';
 import { requireCluster } from '../context/cluster-lookup.ts';
 import type { AppDeps } from '../context/deps.ts';
-import { parseCommandToken } from '../button-tokens/command-button.ts';
+import { loadTokenCommand } from '../button-tokens/command-button.ts';
 import { createRateLimiter, rateLimitProblem, type RateLimiter } from './rate-limit.ts';
 import { addChatNote, type ChatNote } from '../incident/chat-note.ts';
 import { parseFields, type Fields } from '../parser/parse-fields.ts';
@@ -73,7 +73,6 @@ export type HandleInbound = (inbound: Inbound) => Promise<InboundOutcome>;
 export function createInbound(deps: AppDeps, commands: readonly Command[]): HandleInbound {
   const rateLimiter = createRateLimiter(deps.clock);
   return async (received) => {
-    const inbound = expandCommandButton(deps, received);
     const runs = new Set<RunId>();
     const outcome = (kind: InboundOutcome['kind'], background = false): InboundOutcome => ({
       kind,
@@ -82,13 +81,14 @@ export function createInbound(deps: AppDeps, commands: readonly Command[]): Hand
     });
     const base = createCommandContext({
       deps,
-      person: inbound.person,
-      address: inbound.address,
-      detached: inbound.detached,
+      person: received.person,
+      address: received.address,
+      detached: received.detached,
       trackRun: (run) => runs.add(run),
       parentMessage: getButtonMessageId(received),
     });
     try {
+      const inbound = await expandCommandButton(deps, received);
       const claim = await claimDelivery(deps, inbound);
       if (claim === 'seen') return outcome('duplicate');
       const ctx = { ...base, place: await resolveInboundPlace(base, inbound) };
@@ -129,10 +129,10 @@ async function resolveInboundPlace(
 }
 
 /** Converts a click on a command button into that command, as if the user had typed it. */
-function expandCommandButton({ tokenKey }: AppDeps, inbound: Inbound): Inbound {
+async function expandCommandButton(deps: AppDeps, inbound: Inbound): Promise<Inbound> {
   const { body } = inbound;
   if (body.kind !== 'press') return inbound;
-  const text = parseCommandToken(tokenKey, body.token);
+  const text = await loadTokenCommand(deps, body.token);
   return text === null ? inbound : { ...inbound, body: { kind: 'line', text, reason: body.text } };
 }
 

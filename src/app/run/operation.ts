@@ -7,6 +7,7 @@ import { STEP_TYPES } from '../../lxd/steps.ts';
 import { formatRefusedCommandTitle } from '../../messages/answers/refusal-titles.ts';
 import type { CommandContext } from '../context/command-context.ts';
 import { refuse } from '../context/error-replies.ts';
+import { listModeChoices } from './evacuation-mode.ts';
 import { checkBeforeProbe, requestPlan } from './request-plan.ts';
 import type { RunId } from '../../domain/common/ids.ts';
 import { getRules } from '../../procedures/index.ts';
@@ -43,6 +44,7 @@ export async function requestOperation<N extends Operation>(
         ? { ...(await loadIncidentDetails(ctx.deps.store, cluster.name, diagnosis)), isRoutine: true }
         : null;
     },
+    listChoices: (result) => listModeChoices(result, request, options),
     plan: (probed, run) => planRequestedOperation(ctx, cluster, request, probed, run),
   });
 }

@@ -18,6 +18,8 @@ import { type PlannerResult, listRefusalCodes } from '../../planner/planner-resu
 import { compilePlan } from '../../lxd/compile.ts';
 import { listStepSql } from '../../lxd/step-sql.ts';
 import { formatPlannerResult } from '../../messages/planner-result.ts';
+import { formatChoices } from '../../messages/cards/answers.ts';
+import { type CommandButton, storeCommandActions } from '../button-tokens/command-button.ts';
 import type { CommandContext } from '../context/command-context.ts';
 import { renderRefusal } from '../context/error-replies.ts';
 import { findRoleRefusal } from '../context/role-checks.ts';
@@ -49,6 +51,8 @@ interface Planning {
   readonly refusalTitle: string;
   /** Called for each probe until the result is conclusive. `run` is null for a dry run. */
   readonly plan: (probed: ProbeResult, run: RunId | null) => PlannerResult | Promise<PlannerResult>;
+  /** Returns the commands between which a refused requester must choose. */
+  readonly listChoices?: (result: PlannerResult) => readonly CommandButton[];
   /** Returns the incident that the run opens or joins, or null if the run gets its own card. */
   readonly findIncident: (diagnosis: Diagnosis, plan: Plan) => IncidentDetails | null | Promise<IncidentDetails | null>;
 }
@@ -92,8 +96,11 @@ export async function requestPlan(
   };
   const policy = planningPolicy(async (probed) => listRefusalCodes(await planFrom(probed)));
   const inspection = await inspectCluster(ctx, cluster, policy);
-  const answer = formatPlannerResult(await planFrom(inspection));
-  if (answer.kind === 'refusal') return refusePlan(ctx, inspection, planning, answer.refusal);
+  const finalResult = await planFrom(inspection);
+  const answer = formatPlannerResult(finalResult);
+  if (answer.kind === 'refusal') {
+    return refusePlan(ctx, inspection, planning, answer.refusal, planning.listChoices?.(finalResult) ?? []);
+  }
   const plan =
     startsAt.value === null
       ? markRepair(answer.plan, inspection.diagnosis)
@@ -122,6 +129,7 @@ async function refusePlan(
   { cluster, answer }: ClusterInspection,
   { operation, refusalTitle }: Planning,
   refusal: Refusal,
+  choices: readonly CommandButton[],
 ): Promise<void> {
   const reasons = refusal.reasons.map(({ code }) => code);
   const event = { code: 'plan-refused', reasons, ...(operation === undefined ? {} : { strategy: operation }) } as const;
@@ -129,7 +137,8 @@ async function refusePlan(
     [buildUserEntry(ctx, 'plan-refused', { cluster: cluster.name, run: null }, event)],
     ctx.deps.clock.nowMs(),
   );
-  await answer(renderRefusal(refusalTitle, refusal));
+  const next = choices.length === 0 ? refusal.next : formatChoices(choices.map(({ line }) => line));
+  await answer(renderRefusal(refusalTitle, { ...refusal, next }, await storeCommandActions(ctx.deps, choices)));
 }
 
 async function showDryRun(

@@ -81,5 +81,7 @@ export const REFUSAL_CODES = [
   'no-survivor',
   'confirm-dead',
   'member-unresponsive',
+  'choice-required',
+  'evacuation-running',
 ] as const;
 export type RefusalCode = (typeof REFUSAL_CODES)[number];

@@ -49,6 +49,15 @@ export function isInterrupted({ kind }: Fate): boolean {
   return kind !== 'live-migrated' && kind !== 'moved' && kind !== 'unaffected';
 }
 
+/** Whether the instance may end up on another member. */
+export function isMoved({ kind }: Fate): boolean {
+  return kind === 'migrated' || kind === 'live-migrated' || kind === 'moved' || kind === 'unknown';
+}
+
+export function hasLocalDisk(instance: MemberInstance, workload: Workload): boolean {
+  return LOCAL_DRIVERS.includes(findDriver(findRootPool(instance), { workload }));
+}
+
 /** The daemon checks the devices of stopped instances too. */
 export function crashesEvacuation({ evacuateMode, devices }: MemberInstance, { rules }: EvacuationContext): boolean {
   const lacksPool = devices.some(({ type, isRootDisk, pool }) => type === 'disk' && !isRootDisk && pool === null);
@@ -117,7 +126,7 @@ function isRemotePool(pool: string, context: EvacuationContext): boolean | null 
   return context.rules.remoteDrivers.includes(driver) || (LOCAL_DRIVERS.includes(driver) ? false : null);
 }
 
-function findDriver(pool: string | null, { workload }: EvacuationContext): string {
+function findDriver(pool: string | null, { workload }: Pick<EvacuationContext, 'workload'>): string {
   return workload.pools.find(({ name }) => name === pool)?.driver ?? '';
 }
 

@@ -111,7 +111,10 @@ export type StopNote =
   /** These MicroCloud snaps may refresh themselves on some member. */
   | { readonly kind: 'companions-not-held'; readonly snaps: readonly string[] };
 
-export type StopCause = 'policy' | 'force-stop' | 'stateful-stop' | 'device' | 'no-target' | 'requested';
+/** The instances that an evacuation stops instead of moving them: all, or those on local storage. */
+export type StopScope = 'all' | 'local';
+
+export type StopCause = 'policy' | 'force-stop' | 'stateful-stop' | 'device' | 'no-target' | 'requested' | 'local-disk';
 type UnknownSubject = 'mode' | 'device' | 'pool' | 'placement';
 
 export type Fate =

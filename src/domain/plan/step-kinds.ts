@@ -1,5 +1,6 @@
 /** Every kind of step, with its parameters. Both are stored in plans and covered by the approval digest. */
 import type { MemberName, RunId } from '../common/ids.ts';
+import type { StopScope } from '../maintenance/stop-results.ts';
 import type { CertificateStepParams } from './operations/certificate-steps.ts';
 import type { RemovalStepParams } from './operations/removal-steps.ts';
 
@@ -127,8 +128,11 @@ export type StepParams =
   | { readonly kind: 'await-ceph'; readonly waitS: number }
   /** Wait up to `waitS` until these OVN databases on the host have a leader and have applied its log. */
   | { readonly kind: 'await-ovn'; readonly databases: readonly ('northbound' | 'southbound')[]; readonly waitS: number }
-  /** Evacuate the member. Done when no instance runs there and each moved one runs again, within `waitS`. */
-  | { readonly kind: 'evacuate'; readonly run: RunId; readonly waitS: number; readonly stopsInPlace?: true }
+  /**
+   * Evacuate the member, and stop the instances of `stops` in place. Done when no instance runs there and each moved one
+   * runs again, within `waitS`.
+   */
+  | { readonly kind: 'evacuate'; readonly run: RunId; readonly waitS: number; readonly stops?: StopScope }
   /** Restore the member. Done when its instances are back and those that ran before run again, within `waitS`. */
   | { readonly kind: 'restore'; readonly run: RunId; readonly waitS: number }
   /** Reboot the evacuated host if its boot ID is still `bootId`, and wait up to `waitS` for another one. */

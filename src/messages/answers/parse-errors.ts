@@ -260,3 +260,7 @@ export function formatAbortsOne(): string {
 export function formatOptionUnusedByStrategy(option: string, strategy: string): string {
   return `Nothing was run, because --${option} would have no effect with the strategy ${strategy}.`;
 }
+
+export function formatExclusiveOptions(first: string, second: string): string {
+  return `Nothing was run, because --${first} and --${second} contradict each other. Give only one of them.`;
+}

@@ -1,6 +1,7 @@
 /** Text of the short reply cards: help, refusals, version checks, doctor results and disconnected chat platforms. */
 import type { CheckData } from '../../json/data.ts';
 import type { Platform } from '../../domain/common/person.ts';
+import { joinRichText, lxdCommand, type RichText } from '../../domain/common/rich-text.ts';
 import { listTruncated, plural } from '../../text/grammar.ts';
 import type { Health } from '../../domain/diagnosis/health.ts';
 
@@ -87,3 +88,7 @@ export const DOCTOR_CARD = {
   noDatabase: () => 'not created yet',
   columns: () => ['', 'check', 'target'],
 } as const;
+
+export function formatChoices(commands: readonly string[]): RichText {
+  return joinRichText(commands.map(lxdCommand), ' or ');
+}

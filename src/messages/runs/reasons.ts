@@ -34,6 +34,8 @@ function getReasonMessages(pkg: Packaging): Readonly<Record<string, string>> {
     interrupted: `the process that waited for ${pkg.product} ended without a result, for example because the host restarted`,
     'maintenance-running': 'another evacuation or restore is in progress',
     'may-run-elsewhere': `an instance was started while ${pkg.product} moved it and may still run on its old member`,
+    'mode-not-reverted': `${pkg.product} did not let Lockstep revert its temporary cluster.evacuate=stop`,
+    'mode-not-set': `nothing was evacuated, because ${pkg.product} did not let Lockstep set cluster.evacuate=stop on an instance that must stay`,
     'no-heartbeat': `the leader has not recorded a heartbeat of the member since ${pkg.product} started`,
     'not-evacuated': 'the member is not evacuated, so its host was not rebooted',
     'frozen-away': `${pkg.product} cannot move a frozen instance back`,

@@ -13,6 +13,7 @@ export interface StepRemedy {
 const PLAN_AGAIN = { afterAbort: 'plan again' };
 const LEAVE_MEMBER = { afterAbort: 'check the member with "status"' };
 const REPAIR_CERTIFICATE = { afterAbort: 'request renew-certificate again' };
+const FIX_INSTANCE = { fix: 'wait until that instance is idle, or fix the error in its configuration' };
 const WAIT = { fix: 'wait for that to finish' };
 
 function getRemedies(pkg: Packaging): Readonly<Record<string, StepRemedy>> {
@@ -42,6 +43,8 @@ function getRemedies(pkg: Packaging): Readonly<Record<string, StepRemedy>> {
     'may-run-elsewhere': { fix: 'run "status" before you start that instance' },
     'member-answers': LEAVE_MEMBER,
     'member-heartbeat': LEAVE_MEMBER,
+    'mode-not-reverted': FIX_INSTANCE,
+    'mode-not-set': FIX_INSTANCE,
     'none-running': {
       fix: 'find out why they stopped',
       alternative: 'Mark the step as done only if users stopped them.',

@@ -194,6 +194,7 @@ const LIST_LABELS: ReadonlyMap<string, string> = new Map([
   ['away', 'Not moved back'],
   ['frozen', 'Frozen'],
   ['unmoved', 'Not moved'],
+  ['unchanged', 'Not changed'],
   ['resources', 'Unavailable'],
   ['packages', 'Packages'],
 ]);

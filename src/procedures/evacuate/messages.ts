@@ -1,15 +1,15 @@
 /** Text of the operations `evacuate` and `restore`. */
 import type { RestoreTypes, ReturningInstance } from '../../domain/plan/operations/evacuation.ts';
+import type { PlannedOperation } from '../../domain/plan/operations/requests.ts';
 import type { InstanceRef } from '../../domain/observation/maintenance-facts.ts';
-import { joinSentences } from '../../text/grammar.ts';
 import { formatFates, formatInstance, formatStopBlocker, formatStopNote, listInstances } from '../../text/stop-gate.ts';
 import { lxdCommand, richText } from '../../domain/common/rich-text.ts';
 import {
   formatEveryFate,
   formatHostStageTitle,
-  MOVE_WARNING,
   formatStopCount,
   formatTargetChoice,
+  listCopyWarnings,
   movesAny,
 } from '../shared/messages.ts';
 import type { ProcedureMessages } from '../procedure.ts';
@@ -25,8 +25,12 @@ export const EVACUATE_MESSAGES: ProcedureMessages<'evacuate'> = {
   noun: ({ members }) => `evacuation of ${members.join()}`,
   action: ({ members }) => ({ verb: 'evacuate', object: members.join() }),
   success: ({ members }) => `${members.join()} evacuated`,
-  describe(plan, { members: [member = ''], details: { fates, hostBlockers, notes = [] }, options }) {
-    const { cluster } = plan;
+  describe(plan, operation) {
+    const {
+      members: [member = ''],
+      details: { fates, hostBlockers, notes = [] },
+      options,
+    } = operation;
     const pkg = getPackaging(plan);
     return {
       action: `Evacuate ${member}. ${pkg.product} keeps running there, but takes no instances until the member is restored.`,
@@ -34,28 +38,28 @@ export const EVACUATE_MESSAGES: ProcedureMessages<'evacuate'> = {
       instances:
         fates.length === 0
           ? `${member} has no instances.`
-          : joinSentences(
-              `${formatStopCount(plan, options)}${formatFates(fates).join(' ')}`,
-              movesAny(fates) ? MOVE_WARNING : null,
-            ),
-      rollback: lxdCommand(`restore ${cluster} ${member}`),
+          : `${formatStopCount(plan, options)}${formatFates(fates).join(' ')}`,
+      rollback: lxdCommand(formatRestoreCommand(plan.cluster, operation)),
       warnings: [
+        ...listCopyWarnings(options, movesAny(fates)),
         ...notes.map((note) => formatStopNote(member, note, pkg)),
         ...hostBlockers.map((blocker) => `Do not stop the host yet. ${formatStopBlocker(member, blocker, pkg)}`),
       ],
-      details: [
-        ...formatEveryFate(member, fates),
-        ...(fates.length === 0 || options['stop-instances'] ? [] : [formatTargetChoice(pkg)]),
-      ],
+      details: [...formatEveryFate(member, fates), ...(movesAny(fates) ? [formatTargetChoice(pkg)] : [])],
     };
   },
   verified: ({ members }) => `${members.join()} is evacuated and runs no instance.`,
   stageTitle: (_, stage, pkg) => formatHostStageTitle(stage, pkg),
-  followUp(cluster, { members: [member = ''] }) {
-    const restore = `restore ${cluster} ${member}`;
+  followUp(cluster, operation) {
+    const [member = ''] = operation.members;
+    const restore = formatRestoreCommand(cluster, operation);
     return { commands: [restore], text: richText`when your work on ${member} is done, run ${lxdCommand(restore)}.` };
   },
 };
+
+function formatRestoreCommand(cluster: string, { members, options }: PlannedOperation<'evacuate'>): string {
+  return `restore ${cluster} ${members.join()}${options['move-instances'] ? ' --move-instances' : ''}`;
+}
 
 export const RESTORE_MESSAGES: ProcedureMessages<'restore'> = {
   summary: 'return the instances of an evacuated member',
@@ -63,17 +67,18 @@ export const RESTORE_MESSAGES: ProcedureMessages<'restore'> = {
   noun: ({ members }) => `restore of ${members.join()}`,
   action: ({ members }) => ({ verb: 'restore', object: members.join() }),
   success: ({ members }) => `${members.join()} restored`,
-  describe(plan, { members: [member = ''], details }) {
+  describe(plan, { members: [member = ''], details, options }) {
     const { cluster } = plan;
     const pkg = getPackaging(plan);
     return {
       action:
         details.evacuatesFirst === undefined
-          ? `Restore ${member} and move its instances back.`
+          ? `Restore ${member}${details.returning.length > 0 ? ' and move its instances back' : ''}.`
           : `Complete the failed evacuation of ${member}, then restore it. ${pkg.product} can restore only an evacuated member.`,
       downtime: formatApiStaysUp(pkg),
       instances: formatRestoredInstances(details) || `${member} has no instances to move or start.`,
       rollback: lxdCommand(`evacuate ${cluster} ${member}`),
+      warnings: listCopyWarnings(options, details.returning.length > 0),
       details: [
         ...details.returning.map((one) => `${formatInstance(one)} on ${one.from}: ${RETURNS[one.how]}.`),
         ...formatEveryFate(member, details.evacuatesFirst ?? []),
@@ -99,6 +104,5 @@ function formatRestoredInstances({ returning, starting, evacuatesFirst = [] }: R
   return [
     ...groups.flatMap(([instances, text]) => (instances.length === 0 ? [] : `${listInstances(instances)}: ${text}.`)),
     ...(running.length === 0 ? [] : [`Evacuated first: ${formatFates(running).join(' ')}`]),
-    ...(returning.length > 0 || movesAny(running) ? [MOVE_WARNING] : []),
   ].join(' ');
 }

@@ -15,34 +15,44 @@ import {
   buildReconnectStage,
   buildStateStage,
   countInterrupted,
+  findWorkload,
   GATE_WAIT_S,
   guardConfirmedCount,
   guardFates,
   guardOneMember,
-  guardStopMode,
+  guardStateChange,
   isEvacuated,
+  isSameInstance,
   listUnreachable,
   losesVoteByEvacuation,
   requireOnlyMember,
   requireReached,
-  suggestStopInPlace,
+  suggestWait,
   verifyMemberState,
 } from '../shared/evacuation.ts';
+import {
+  guardLiveMigrations,
+  guardLocalInstances,
+  guardReturningDisks,
+  suggestStopInPlace,
+} from '../shared/evacuation-choice.ts';
 import type { ProcedureRules } from '../procedure.ts';
 import { toStopReason } from '../shared/stop-reasons.ts';
 import { getDaemonRules } from '../../domain/observation/daemon-rules.ts';
 import { getBlockerCheck } from '../../domain/maintenance/stop-gate.ts';
 import { checkHalfUpgraded, checkMoves } from '../../domain/maintenance/stop-checks/instances.ts';
-import { findMaintenanceFacts } from '../../domain/maintenance/stop-checks/gate-input.ts';
 import type { EvacuationOptions, RestoreTypes, ReturningInstance } from '../../domain/plan/operations/evacuation.ts';
 import type { InstanceRef, Workload } from '../../domain/observation/maintenance-facts.ts';
 
 const RESTORE_BLOCKERS = ['ephemeral', 'evacuation-crash', 'not-live', 'not-refreshable', 'start-protected'];
+/** A restore moves instances wherever their disks are. */
+const MOVES_ALL: EvacuationOptions = { 'move-instances': true };
 
 export const evacuate: ProcedureRules<'evacuate'> = {
   needsMaintenanceFacts: () => true,
   findBlockers: findRequestBlockers,
-  suggest: (context, request) => suggestStopInPlace(context, request, findRequestBlockers),
+  suggest: (context, request, reasons) =>
+    suggestWait(context, request, reasons) ?? suggestStopInPlace(context, request, findRequestBlockers),
   stages: (context, request) => [
     buildEvacuateStage(context, requireReached(context, requireOnlyMember(request)), request.options),
   ],
@@ -63,12 +73,14 @@ export const evacuate: ProcedureRules<'evacuate'> = {
   effects: (context, request) => ({
     instancesStopped: countInterrupted(assessHost(context, requireOnlyMember(request), request.options).fates),
   }),
-  checkGate: (context, { member }, { options }) => findEvacuationBlockers(context, member, options),
+  checkGate: (context, { member }, { options }) => guardEvacuation(context, member, options),
   verify: (input, operation) => verifyMemberState(input, requireOnlyMember(operation), 'evacuated'),
 };
 
 function findRequestBlockers(context: PlannerContext, request: OperationRequest<'evacuate'>): readonly Reason[] {
   const member = requireOnlyMember(request);
+  const running = guardStateChange(context, member);
+  if (running.length > 0) return running;
   const blockers = [
     ...guardUnfinished(context, member, []),
     ...findEvacuationBlockers(context, member, request.options),
@@ -76,6 +88,7 @@ function findRequestBlockers(context: PlannerContext, request: OperationRequest<
   if (blockers.length > 0) return blockers;
   return [
     ...refuseIf(isEvacuated(requireReached(context, member)), 'nothing-to-do', { of: 'already-evacuated', member }),
+    ...guardLocalInstances(context, member, request.options),
     ...guardConfirmedCount(context, countInterrupted(assessHost(context, member, request.options).fates)),
   ];
 }
@@ -94,29 +107,26 @@ function guardUnfinished(
     .map((finding) => ({ code: 'recover-first', says: { of: 'finding', finding, as: 'sentence' } }));
 }
 
-function buildEvacuateStage(
-  context: PlannerContext,
-  member: ReachedMember,
-  options: EvacuationOptions = {},
-): StageDraft {
+function buildEvacuateStage(context: PlannerContext, member: ReachedMember, options: EvacuationOptions): StageDraft {
   const gate = { check: 'ok-to-evacuate', member: member.member, waitS: GATE_WAIT_S };
   return { ...buildStateStage(context, 'evacuate', member, options), gate };
+}
+
+function guardEvacuation(context: PlannerContext, member: MemberName, options: EvacuationOptions): readonly Reason[] {
+  const blockers = findEvacuationBlockers(context, member, options);
+  return blockers.length > 0 ? blockers : guardLiveMigrations(context, member, options);
 }
 
 function findEvacuationBlockers(
   context: PlannerContext,
   member: MemberName,
-  options: EvacuationOptions = {},
+  options: EvacuationOptions,
 ): readonly Reason[] {
   const unavailable = guardOneMember(context, member);
   if (unavailable.length > 0) return unavailable;
   const assessment = assessHost(context, member, options);
   const blockers = assessment.blockers.filter((one) => preventsEvacuation(one, requireReached(context, member)));
-  return [
-    ...guardStopMode(requireReached(context, member), options),
-    ...blockers.map((blocker) => toStopReason(member, blocker)),
-    ...guardFates(context, assessment),
-  ];
+  return [...blockers.map((blocker) => toStopReason(member, blocker)), ...guardFates(context, assessment)];
 }
 
 /** An evacuation stops no daemon, so Ceph, OVN and the host do not matter, and quorum only if the member loses its vote. */
@@ -135,38 +145,53 @@ export const restore: ProcedureRules<'restore'> = {
     const member = requireOnlyMember(request);
     const blockers = [...guardUnfinished(context, member, ['evacuation']), ...findRestoreBlockers(context, member)];
     if (blockers.length > 0) return blockers;
-    const details = describeRestore(context, member);
+    const { options } = request;
+    const details = describeRestore(context, member, options);
     if (details.evacuatesFirst !== undefined && details.returning.length + details.starting.length === 0) {
       return [{ code: 'nothing-to-do', says: { of: 'not-evacuated', member } }];
     }
+    const copies = guardReturningDisks(context, member, options, 'choice-required');
+    if (copies.length > 0) return copies;
     return [
-      ...(details.evacuatesFirst === undefined ? [] : findEvacuationBlockers(context, member)),
+      ...(details.evacuatesFirst === undefined ? [] : guardEvacuation(context, member, options)),
       ...guardConfirmedCount(context, countRestarted(details)),
     ];
+  },
+  suggest(context, request, reasons) {
+    if (reasons.some(({ code }) => code !== 'choice-required')) return suggestWait(context, request, reasons);
+    const options = { 'move-instances': true } as const;
+    return { hint: 'none', command: { ...request, cluster: context.input.cluster.name, options } };
   },
   stages(context, request) {
     const member = requireReached(context, requireOnlyMember(request));
     const gate = { check: 'ok-to-restore', member: member.member, waitS: GATE_WAIT_S };
     return [
-      ...(isEvacuated(member) ? [] : [buildEvacuateStage(context, member)]),
+      ...(isEvacuated(member) ? [] : [buildEvacuateStage(context, member, request.options)]),
       buildReconnectStage(context, member),
       { ...buildStateStage(context, 'restore', member), gate },
     ];
   },
-  details: (context, request) => describeRestore(context, requireOnlyMember(request)),
+  details: (context, request) => describeRestore(context, requireOnlyMember(request), request.options),
   targets: (context, request) => buildInstalledTargets(context, [requireReached(context, requireOnlyMember(request))]),
   skippedMembers: listUnreachable,
   effects: (context, request) => ({
-    instancesStopped: countRestarted(describeRestore(context, requireOnlyMember(request))),
+    instancesStopped: countRestarted(describeRestore(context, requireOnlyMember(request), request.options)),
   }),
-  checkGate: (context, { check, member }) =>
-    check === 'ok-to-restore' ? findRestoreBlockers(context, member) : findEvacuationBlockers(context, member),
+  checkGate(context, { check, member }, { options }) {
+    if (check !== 'ok-to-restore') return guardEvacuation(context, member, options);
+    return [
+      ...findRestoreBlockers(context, member),
+      ...guardReturningDisks(context, member, options, 'choice-required'),
+    ];
+  },
   verify: (input, operation) => verifyMemberState(input, requireOnlyMember(operation), 'created'),
 };
 
 function findRestoreBlockers(context: PlannerContext, member: MemberName): readonly Reason[] {
   const unavailable = guardOneMember(context, member);
   if (unavailable.length > 0) return unavailable;
+  const running = guardStateChange(context, member);
+  if (running.length > 0) return running;
   const missing = guardResources(context, member);
   if (missing.length > 0) return missing;
   const workload = findWorkload(context, member);
@@ -206,7 +231,7 @@ function guardTargetPools({ input }: PlannerContext, member: MemberName): readon
 
 /** A restore stops and inspects the instances that it moves, so it can delete them or crash LXD like an evacuation. */
 function guardInstances(context: PlannerContext, source: MemberName, moved: readonly InstanceRef[]): readonly Reason[] {
-  return assessHost(context, source).blockers.flatMap((blocker) => {
+  return assessHost(context, source, MOVES_ALL).blockers.flatMap((blocker) => {
     if (blocker.kind === 'unknown' && blocker.check === 'instances') return [toStopReason(source, blocker)];
     if (blocker.kind === 'pool-failed') return moved.length === 0 ? [] : [toStopReason(source, blocker)];
     if (!('instances' in blocker) || !RESTORE_BLOCKERS.includes(blocker.kind)) return [];
@@ -226,7 +251,11 @@ function guardMoves(context: PlannerContext, source: ReachedMember, moved: reado
   );
 }
 
-function describeRestore(context: PlannerContext, member: MemberName): RestoreTypes['details'] {
+function describeRestore(
+  context: PlannerContext,
+  member: MemberName,
+  options: EvacuationOptions,
+): RestoreTypes['details'] {
   const workload = findWorkload(context, member);
   if (workload === null) throw new Error(`the instances of ${member} are unknown`);
   const isComplete = isEvacuated(requireReached(context, member));
@@ -236,14 +265,14 @@ function describeRestore(context: PlannerContext, member: MemberName): RestoreTy
   return {
     returning: listReturning(context, workload),
     starting,
-    ...(isComplete ? {} : { evacuatesFirst: assessHost(context, member).fates ?? [] }),
+    ...(isComplete ? {} : { evacuatesFirst: assessHost(context, member, options).fates ?? [] }),
   };
 }
 
 function listReturning(context: PlannerContext, { displaced }: Workload): readonly ReturningInstance[] {
   const fates = context.reached
     .filter(({ member }) => displaced.some(({ location }) => location === member))
-    .flatMap(({ member }) => assessHost(context, member).fates ?? []);
+    .flatMap(({ member }) => assessHost(context, member, MOVES_ALL).fates ?? []);
   return displaced.map((instance) => {
     const { project, name, location: from, wasRunning } = instance;
     const isLive = fates.some((one) => isSameInstance(one, instance) && one.fate.kind === 'live-migrated');
@@ -253,13 +282,4 @@ function listReturning(context: PlannerContext, { displaced }: Workload): readon
 
 function countRestarted({ returning, evacuatesFirst }: RestoreTypes['details']): number {
   return returning.filter(({ how }) => how === 'restarted').length + countInterrupted(evacuatesFirst ?? null);
-}
-
-function findWorkload({ input }: PlannerContext, member: MemberName): Workload | null {
-  const workload = findMaintenanceFacts(input.maintenance ?? [], member)?.workload;
-  return workload?.ok === true ? workload.value : null;
-}
-
-function isSameInstance(a: InstanceRef, b: InstanceRef): boolean {
-  return a.project === b.project && a.name === b.name;
 }

@@ -14,7 +14,7 @@ import {
   formatStopCount,
   formatTargetChoice,
   formatUnknownRebootNeed,
-  MOVE_WARNING,
+  listCopyWarnings,
   movesAny,
 } from '../shared/messages.ts';
 import type { ProcedureMessages } from '../procedure.ts';
@@ -35,18 +35,18 @@ export const REBOOT_MESSAGES: ProcedureMessages<'reboot'> = {
       : `None for the ${getPackaging(plan).product} API: the other members keep quorum.`,
     instances: joinSentences(
       `${formatStopCount(plan, options)}${formatInstances(details)}`,
-      details.hosts.some(({ fates }) => movesAny(fates)) ? MOVE_WARNING : null,
       formatLaterInstances(plan),
     ),
     rollback: `None. If a host is not back after ${formatDuration(details.returnTimeoutS * 1000)}, the run pauses.`,
     warnings: [
+      ...listCopyWarnings(options, movesInstances(details)),
       ...formatNotes(details, getPackaging(plan)),
       ...formatGuests(details),
       ...(details.needUnknown === undefined ? [] : [`Left out: ${formatUnknownRebootNeed(details.needUnknown)}`]),
     ],
     details: [
       ...details.hosts.flatMap(({ member, fates }) => formatEveryFate(member, fates)),
-      ...(options['stop-instances'] ? [] : [formatTargetChoice(getPackaging(plan))]),
+      ...(movesInstances(details) ? [formatTargetChoice(getPackaging(plan))] : []),
       'Before each evacuation and each reboot, Lockstep checks that all members are online and that the host may stop.',
       ...(details.settleS === 0
         ? []
@@ -64,6 +64,10 @@ function listHosts({ hosts }: RebootDetails): string {
 
 function formatScope(details: RebootDetails): string {
   return details.hosts.length === 1 ? listHosts(details) : plural(details.hosts.length, 'member');
+}
+
+function movesInstances({ hosts }: RebootDetails): boolean {
+  return hosts.some(({ fates }) => movesAny(fates));
 }
 
 function holdsRefreshes({ stages }: Plan): boolean {

@@ -31,14 +31,15 @@ import {
   guardCopies,
   guardFates,
   guardOnline,
-  guardStopMode,
+  guardStateChange,
   isEvacuated,
   losesVoteByEvacuation,
   requireReached,
-  suggestStopInPlace,
+  suggestWait,
   verifyMemberState,
 } from '../shared/evacuation.ts';
-import type { ProcedureRules } from '../procedure.ts';
+import { guardLiveMigrations, guardReturningDisks, suggestStopInPlace } from '../shared/evacuation-choice.ts';
+import type { ProcedureRules, Suggestion } from '../procedure.ts';
 import { isOnlyVoter } from '../shared/plan-stops.ts';
 import { toStopReason } from '../shared/stop-reasons.ts';
 import { guardStart } from '../shared/start.ts';
@@ -50,13 +51,7 @@ type RebootRequest = OperationRequest<'reboot'>;
 export const reboot: ProcedureRules<'reboot'> = {
   needsMaintenanceFacts: () => true,
   findBlockers,
-  suggest(context, request, [first]) {
-    if (first?.says.of !== 'kernel-unknown') return suggestStopInPlace(context, request, findBlockers);
-    return {
-      hint: 'by-name',
-      command: { ...buildNextCommand('reboot', context.input.cluster.name), members: first.says.members },
-    };
-  },
+  suggest,
   stages: buildStages,
   declaresOutage: isOnlyVoter,
   details: describeReboot,
@@ -72,9 +67,24 @@ export const reboot: ProcedureRules<'reboot'> = {
   verify,
 };
 
+function suggest(context: PlannerContext, request: RebootRequest, reasons: readonly Reason[]): Suggestion | null {
+  const says = reasons[0]?.says;
+  const cluster = context.input.cluster.name;
+  if (says?.of === 'kernel-unknown') {
+    return { hint: 'by-name', command: { ...buildNextCommand('reboot', cluster), members: says.members } };
+  }
+  if (says?.of === 'copies-back') {
+    const restore = buildNextCommand('restore', cluster, { 'move-instances': true });
+    return { hint: 'none', command: { ...restore, members: [says.member] } };
+  }
+  return suggestWait(context, request, reasons) ?? suggestStopInPlace(context, request, findBlockers);
+}
+
 function findBlockers(context: PlannerContext, request: RebootRequest): readonly Reason[] {
   const unhealthy = guardCluster(context);
   if (unhealthy.length > 0) return unhealthy;
+  const running = context.reached.flatMap(({ member }) => guardStateChange(context, member));
+  if (running.length > 0) return running;
   const { options } = request;
   const candidates = listCandidates(context, request);
   const unread = candidates.filter((one) => findFacts(context, one) === null);
@@ -87,6 +97,9 @@ function findBlockers(context: PlannerContext, request: RebootRequest): readonly
     ...refuseMembersIf(hosts, (one) => findFacts(context, one)?.bootId === null, 'probe-incomplete', 'boot-unread'),
     ...refuseMembersIf(hosts, (one) => findRevision(one) === null, 'probe-incomplete', 'version-unread'),
     ...hosts.flatMap(({ member }) => guardHost(context, member, { allowsOutage, options })),
+    ...hosts
+      .filter((host) => !isEvacuated(host))
+      .flatMap(({ member }) => guardReturningDisks(context, member, options, 'recover-first')),
     ...(options['include-new-instances']
       ? []
       : guardConfirmedCount(context, countInstances(context, request), { canIncludeNew: true })),
@@ -126,10 +139,10 @@ function guardHost(
   const bootId = findFacts(context, { member })?.bootId ?? null;
   const isOwnHost = bootId !== null && bootId === context.input.ownHost?.bootId;
   return [
-    ...guardStopMode(host, options),
     ...blockers.map((blocker) => toStopReason(member, blocker)),
     ...refuseIf(staysVoter, 'not-ok-to-stop', { of: 'only-voter-stays', member }),
     ...guardFates(context, assessment),
+    ...guardLiveMigrations(context, member, options),
     ...refuseIf(isOwnHost, 'runs-lockstep', { of: 'runs-lockstep', member, instance: null }),
   ];
 }

@@ -2,7 +2,9 @@
 import type { MemberName } from '../../domain/common/ids.ts';
 import { risksSecondCopy } from '../../domain/finding/finding.ts';
 import { isInterrupted } from '../../domain/maintenance/instance-fate.ts';
-import type { EvacuationOptions } from '../../domain/plan/operations/evacuation.ts';
+import { findMaintenanceFacts, isChangingState } from '../../domain/maintenance/stop-checks/gate-input.ts';
+import type { InstanceRef, Workload } from '../../domain/observation/maintenance-facts.ts';
+import { type EvacuationOptions, findStopScope } from '../../domain/plan/operations/evacuation.ts';
 import type { OperationRequest } from '../../domain/plan/operations/requests.ts';
 import type { InstanceFate, StopAssessment } from '../../domain/maintenance/stop-results.ts';
 import { DEFAULT_REBOOT_SETTINGS, type RebootSettings } from '../../domain/observation/cluster-config.ts';
@@ -30,13 +32,9 @@ export function getRebootSettings({ input }: PlannerContext): RebootSettings {
 }
 
 /** `guardFates` refuses for instances that are left running, and names the way out. */
-export function assessHost(
-  context: PlannerContext,
-  member: MemberName,
-  options: EvacuationOptions = {},
-): StopAssessment {
-  const stopsInPlace = options['stop-instances'] === true;
-  const assessment = assessMemberStop(context, member, 'host', { stopsInPlace, alwaysEvacuates: true });
+export function assessHost(context: PlannerContext, member: MemberName, options: EvacuationOptions): StopAssessment {
+  const stops = findStopScope(options);
+  const assessment = assessMemberStop(context, member, 'host', { stops, alwaysEvacuates: true });
   return { ...assessment, blockers: assessment.blockers.filter(({ kind }) => kind !== 'left-running') };
 }
 
@@ -101,27 +99,29 @@ export function guardFates(context: PlannerContext, { member, fates }: StopAsses
   ];
 }
 
-/** A daemon without the API extension would ignore the mode and move the instances. */
-export function guardStopMode(member: ReachedMember, options: EvacuationOptions): readonly Reason[] {
-  const isIgnored = ({ facts }: ReachedMember): boolean =>
-    facts.api?.extensions.includes('clustering_evacuation_mode') !== true;
-  return refuseMembersIf(
-    options['stop-instances'] ? [member] : [],
-    isIgnored,
-    'strategy-not-available',
-    'no-stop-mode',
-  );
+/** A member counts as evacuated or restored from the moment that work begins, and LXD would start the opposite beside it. */
+export function guardStateChange({ input }: PlannerContext, member: MemberName): readonly Reason[] {
+  const isChanging = isChangingState(input.maintenance ?? [], member);
+  return refuseIf(isChanging, 'evacuation-running', { of: 'changing-state', member });
 }
 
-/** Offers `--stop-instances` if the refused request would be planned with it. */
-export function suggestStopInPlace<R extends OperationRequest<'evacuate' | 'reboot'>>(
-  context: PlannerContext,
-  request: R,
-  findBlockers: (context: PlannerContext, request: R) => readonly Reason[],
+/** Advises the same request again after an evacuation or a restore that is running. */
+export function suggestWait(
+  { input }: PlannerContext,
+  request: OperationRequest,
+  reasons: readonly Reason[],
 ): Suggestion | null {
-  const options = { ...request.options, 'stop-instances': true } as const;
-  if (findBlockers(context, { ...request, options }).length > 0) return null;
-  return { hint: 'stop-in-place', command: { ...request, cluster: context.input.cluster.name, options } };
+  if (!reasons.some(({ code }) => code === 'evacuation-running')) return null;
+  return { hint: 'wait', command: { ...request, cluster: input.cluster.name } };
+}
+
+export function findWorkload({ input }: PlannerContext, member: string): Workload | null {
+  const workload = findMaintenanceFacts(input.maintenance ?? [], member)?.workload;
+  return workload?.ok === true ? workload.value : null;
+}
+
+export function isSameInstance(a: InstanceRef, b: InstanceRef): boolean {
+  return a.project === b.project && a.name === b.name;
 }
 
 /** Refuses to start a run that would interrupt more instances than its approver confirmed. */
@@ -155,10 +155,8 @@ export function buildStateStage(
   options: EvacuationOptions = {},
 ): StageDraft {
   const params = { kind, run: getPlanRunId(context), waitS: getRebootSettings(context).evacuationTimeoutS };
-  return {
-    members: [member],
-    paramsFor: () => ({ ...params, ...(options['stop-instances'] && { stopsInPlace: true }) }),
-  };
+  const stops = kind === 'evacuate' ? findStopScope(options) : undefined;
+  return { members: [member], paramsFor: () => ({ ...params, ...(stops !== undefined && { stops }) }) };
 }
 
 /** A restore moves instances from any other member, so each must have reconnected to the member. */

@@ -5,7 +5,7 @@ import { listTruncated, inflect, plural } from '../../text/grammar.ts';
 import type { InstanceFate } from '../../domain/maintenance/stop-results.ts';
 import { formatFate, formatInstance, listInstances } from '../../text/stop-gate.ts';
 import type { StepKind } from '../../domain/plan/step-kinds.ts';
-import type { EvacuationOptions, EvacuationRefusals } from '../../domain/plan/operations/evacuation.ts';
+import type { EvacuationMode, EvacuationOptions, EvacuationRefusals } from '../../domain/plan/operations/evacuation.ts';
 import type { RefusalMessages } from '../../text/refusal-messages.ts';
 import type { ProcedureMessages } from '../procedure.ts';
 import type { RunType } from '../../domain/common/operation-names.ts';
@@ -29,8 +29,19 @@ export function formatTargetChoice(pkg: Packaging): string {
   return `${pkg.product} moves one instance at a time to the member with the fewest instances, regardless of free memory. It forces a stop after boot.host_shutdown_timeout (default: 30 s).`;
 }
 
-/** The daemons reserve no instance for an evacuation or a restore. Two moves of one can hang, or destroy its disk. */
-export const MOVE_WARNING = 'Users must not move them meanwhile.';
+export const EVACUATION_MODE_LABELS: Readonly<Record<EvacuationMode, string>> = {
+  'stop-instances': 'Stop in place',
+  'stop-local': 'Stop in place',
+  'move-instances': 'Move with disks',
+};
+
+/** The daemons reserve no instance for an evacuation or a restore. */
+const COPY_RISK = "A user's move during a copy can misplace the disk, which pauses the run.";
+
+/** Returns the risk for a plan that may copy local disks. */
+export function listCopyWarnings(options: EvacuationOptions, movesInstances: boolean): readonly string[] {
+  return options['move-instances'] && movesInstances ? [COPY_RISK] : [];
+}
 
 export function movesAny(fates: readonly InstanceFate[]): boolean {
   return fates.some(({ fate }) => fate.kind === 'migrated' || fate.kind === 'live-migrated' || fate.kind === 'moved');
@@ -69,7 +80,19 @@ export function formatUnknownRebootNeed(members: readonly string[]): string {
   return `Lockstep cannot tell whether a reboot is needed on ${listTruncated(members)}, because it did not find the running kernel in /boot.`;
 }
 
+function askStopOrMove(member: string, count: number): string {
+  const them = inflect(count, 'it', 'them');
+  return `Stop ${them} until ${member} is restored, or move ${them}? A move copies every local disk away and back.`;
+}
+
 export const EVACUATION_REFUSALS: RefusalMessages<keyof EvacuationRefusals> = {
+  'stop-or-move': ({ member, instances }) =>
+    `${listInstances(instances)} ${inflect(instances.length, 'is', 'are')} on local storage. ${askStopOrMove(member, instances.length)}`,
+  'stop-or-move-live': ({ member, instances }) =>
+    `${listInstances(instances)} could move live, but ${inflect(instances.length, 'is', 'are')} on local storage. ${askStopOrMove(member, instances.length)}`,
+  'copies-back': ({ member, instances }) =>
+    `An evacuation has moved ${listInstances(instances)} away from ${member}, and a restore would copy ${inflect(instances.length, 'its local disk', 'their local disks')} back. That needs --move-instances.`,
+  'changing-state': ({ member }) => `An evacuation or a restore of ${member} is still running.`,
   'members-offline': ({ members }, pkg) =>
     `${pkg.product} on ${listTruncated(members)} is not online or cannot read its database.`,
   'already-evacuated': ({ member }) => `${member} is already evacuated.`,
@@ -94,8 +117,6 @@ export const EVACUATION_REFUSALS: RefusalMessages<keyof EvacuationRefusals> = {
     `The boot ID of ${listTruncated(members)} could not be read, so a reboot could not be confirmed.`,
   'no-reboot-needed': ({ members }) =>
     `No reboot is needed on ${listTruncated(members)}: no kernel was installed since the last boot, and /var/run/reboot-required does not exist.`,
-  'no-stop-mode': ({ members }, pkg) =>
-    `${pkg.product} on ${listTruncated(members)} is too old for --stop-instances (API extension clustering_evacuation_mode). Set cluster.evacuate=stop on the instances or their profile instead.`,
   'kernel-unknown': ({ members }) => formatUnknownRebootNeed(members),
   'state-differs': ({ member, isEvacuated }) => `${member} is ${isEvacuated ? 'still evacuated' : 'not evacuated'}.`,
   'same-boot': ({ member }) => `${member} has not been rebooted: its boot ID is unchanged.`,

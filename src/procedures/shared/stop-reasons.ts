@@ -11,7 +11,7 @@ export function assessMemberStop(
   context: PlannerContext,
   member: MemberName,
   scope: StopGateInput['scope'],
-  options: Pick<StopGateInput, 'stopsInPlace' | 'alwaysEvacuates'> = {},
+  options: Pick<StopGateInput, 'stops' | 'alwaysEvacuates'> = {},
 ): StopAssessment {
   const { maintenance = [], gateWaitedMs: waitedMs } = context.input;
   const time: StopTime = waitedMs === undefined ? { kind: 'planned' } : { kind: 'gate', waitedMs };

@@ -1,7 +1,8 @@
 /** The part of the simulated API that evacuates and restores a member, and reports on the instances that it moves. */
-import { beginStateChange, findInstance, POWER_KEY, runInstanceStart, runOfflineMove } from '../model/evacuation.ts';
+import { hasKeys, parseJsonAs } from '../json.ts';
+import { beginStateChange, findInstance, runInstanceStart, runOfflineMove } from '../model/evacuation.ts';
 import { listMemberOperations } from '../model/operations.ts';
-import type { MemberOperation, SimulatedMember } from '../model/types.ts';
+import type { Instance, MemberOperation, SimulatedMember } from '../model/types.ts';
 import type { World } from '../model/world.ts';
 
 export type ApiCall = Readonly<Record<'method' | 'path' | 'body', string>>;
@@ -109,9 +110,10 @@ function serveInstance(
     return { kind: 'metadata', metadata: describeOperation(runOfflineMove(world, found, target)) };
   }
   if (!isOnline(member)) return refuse(500, NO_EVENT_CONNECTION);
-  // The member program patches only this key.
   if (method === 'PATCH') {
-    instance.config = { ...instance.config, [POWER_KEY]: body.includes('RUNNING') ? 'RUNNING' : 'STOPPED' };
+    const patch = parseJsonAs(body, (value): value is Pick<Instance, 'config'> => hasKeys(value, ['config']));
+    const settings = Object.entries({ ...instance.config, ...patch?.config });
+    instance.config = Object.fromEntries(settings.filter(([, value]) => value !== ''));
     return { kind: 'metadata', metadata: {} };
   }
   if (method === 'PUT') {
@@ -119,7 +121,10 @@ function serveInstance(
   }
   const status =
     instance.pid === null ? { status: 'Stopped', status_code: 102 } : { status: 'Running', status_code: 103 };
-  return { kind: 'metadata', metadata: { name, type: instance.kind, ...status, location: member.name } };
+  return {
+    kind: 'metadata',
+    metadata: { name, description: '', type: instance.kind, ...status, location: member.name },
+  };
 }
 
 function isOnline({ daemon, faults }: SimulatedMember): boolean {

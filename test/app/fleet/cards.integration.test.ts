@@ -170,7 +170,7 @@ test('instances that keep running get no reply of their own', async () => {
 
 test('an evacuation says how to end it', async () => {
   const team = await startTeam('prod');
-  await team.type('Ada', 'evacuate prod m2');
+  await team.type('Ada', 'evacuate prod m2 --move-instances');
   await team.type('Ben', 'approve --confirm-stop 2');
   await team.watch(1);
 
@@ -181,7 +181,7 @@ test('an evacuation says how to end it', async () => {
 test('an evacuated host that is switched off says who may be working on it, and is not called healthy afterward', async () => {
   const team = await startTeam('prod');
   const site = team.sites.prod;
-  await team.type('Ada', 'evacuate prod m2 --reason "replace a DIMM"');
+  await team.type('Ada', 'evacuate prod m2 --move-instances --reason "replace a DIMM"');
   await team.type('Ben', 'approve --confirm-stop 2');
   injectFault(site, site.member('m2'), 'power loss');
 

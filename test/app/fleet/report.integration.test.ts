@@ -27,7 +27,11 @@ async function runWithApproval(team, line: string, approval = 'approve'): Promis
 
 test('an evacuation before the outage is told with its reason, and so is the restore that is still due', async () => {
   const team = await startTeam('prod');
-  await runWithApproval(team, 'evacuate prod m2 --reason "replace a DIMM"', 'approve --confirm-stop 2');
+  await runWithApproval(
+    team,
+    'evacuate prod m2 --move-instances --reason "replace a DIMM"',
+    'approve --confirm-stop 2',
+  );
   await playFault(team, 'm2', 'power loss');
   expect(await readLastSummary(team)).toMatch(
     /Ada evacuated m2: “replace a DIMM”\.\n.*m2 is down\..*Still open when the incident was resolved: m2 is evacuated/s,
@@ -36,10 +40,10 @@ test('an evacuation before the outage is told with its reason, and so is the res
 
 test('an evacuation of another member, or one that a restore has ended, is left out', async () => {
   const team = await startTeam({ name: 'prod', size: 5 });
-  await runWithApproval(team, 'evacuate prod m2', 'approve --confirm-stop 2');
+  await runWithApproval(team, 'evacuate prod m2 --move-instances', 'approve --confirm-stop 2');
   await playFault(team, 'm5', 'crash');
   expect(await readLastSummary(team)).not.toContain('Ada evacuated');
-  await runWithApproval(team, 'restore prod m2', 'approve --confirm-stop 2');
+  await runWithApproval(team, 'restore prod m2 --move-instances', 'approve --confirm-stop 2');
   await playFault(team, 'm2', 'power loss');
   expect(await readLastSummary(team)).toMatch(/What happened\n\n- \S+ m2 is down\.\n\n/);
 });

@@ -66,11 +66,13 @@ test('no instance is moved to a full pool, by an evacuation or a restore', async
   expect((await team.type('Ada', 'ok-to-stop prod m2')).at(-1)).toMatchObject(saying(/not safe.*to m1.*or full/s));
   poolFreeGib.m1 = 300;
   await team.watch(1);
-  await team.type('Ada', 'evacuate prod m2');
+  await team.type('Ada', 'evacuate prod m2 --move-instances');
   await team.type('Ben', 'approve --confirm-stop 2');
   await team.watch(3);
   poolFreeGib.m2 = 0;
-  expect((await team.type('Ada', 'restore prod m2')).at(-1)).toMatchObject(saying(/local is full on m2/));
+  expect((await team.type('Ada', 'restore prod m2 --move-instances')).at(-1)).toMatchObject(
+    saying(/local is full on m2/),
+  );
   expect(await team.store.listRuns({})).toMatchObject([{ strategy: 'evacuate', state: 'succeeded' }]);
 });
 

@@ -21,11 +21,13 @@ test('a suspended zpool is an incident until it is resumed, and no instance move
     saying(/local is suspended on m2\s+(web2 and db2|db2 and web2) cannot write/),
   ]);
   expect(await answer('ok-to-stop prod m1')).toMatchObject(saying(/not safe.*to m2, where a storage pool/s));
-  expect(await answer('evacuate prod m2')).toMatchObject(saying(/local on m2 has failed/));
+  expect(await answer('evacuate prod m2 --move-instances')).toMatchObject(saying(/local on m2 has failed/));
 
   pools.m2 = 'incus-measurement-hangs/zloop';
   await team.watch(4);
-  expect(await answer('evacuate prod m1')).toMatchObject(saying(/Cannot evacuate.*local gives no answer on m2/s));
+  expect(await answer('evacuate prod m1 --move-instances')).toMatchObject(
+    saying(/Cannot evacuate.*local gives no answer on m2/s),
+  );
   expect(await team.listIncidents()).toMatchObject([{ state: 'open' }]);
   pools.m2 = 'incus-healthy/mirror';
   await team.watch(4);
@@ -46,14 +48,14 @@ test('a full thin pool and the container that it has stopped are one incident', 
 
 test('a pool that keeps giving no answer is a warning that cannot be accepted, and no target', async () => {
   const { team, pools, answer } = await startWithPools('zloop');
-  await answer('evacuate prod m2');
+  await answer('evacuate prod m2 --move-instances');
   await team.type('Ben', 'approve --confirm-stop 2');
   await team.watch(3);
   pools.m2 = 'incus-measurement-hangs/zloop';
   const messages = await team.watch();
   expect(messages).toContainEqual(expect.objectContaining(saying(/local gives no answer on m2/, { mentions: [] })));
   expect(messages.map(({ text }) => text).join()).not.toContain('Accept warning');
-  expect(await answer('restore prod m2')).toMatchObject(saying(/local gives no answer on m2/));
+  expect(await answer('restore prod m2 --move-instances')).toMatchObject(saying(/local gives no answer on m2/));
   expect(await team.store.listRuns({})).toMatchObject([{ strategy: 'evacuate', state: 'succeeded' }]);
 });
 
@@ -62,7 +64,7 @@ test('an inactive thin pool takes instances, with a warning', async () => {
   pools.m1 = 'incus-healthy/thin error Not supported';
   const warning = saying(/to m1, where Lockstep could not\s+measure their storage pool/);
   expect(await answer('ok-to-stop prod m2')).toMatchObject(warning);
-  expect(await answer('evacuate prod m2')).toMatchObject(warning);
+  expect(await answer('evacuate prod m2 --move-instances')).toMatchObject(warning);
 });
 
 test('a degraded zpool can be accepted, and blocks no reboot', async () => {

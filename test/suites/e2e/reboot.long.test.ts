@@ -70,11 +70,13 @@ describe.skipIf(process.platform !== 'linux')('on the simulator', () => {
 
   test('restore returns and starts the instances after an evacuation that failed halfway', async () => {
     const cluster = await openSimulatedConsole('restricted', 'evacuation-fails');
-    await cluster.type('alice', 'evacuate rehearsal m2');
+    await cluster.type('alice', 'evacuate rehearsal m2 --move-instances');
     const paused = await expectRun(cluster.type('bob', 'approve --confirm-stop 2'), 'paused');
     expect(paused).toMatch(/no space left on device”\..*Left stopped: db2\./);
-    expect(await expectRun(cluster.type('alice', 'abort'), 'aborted')).toContain('restore rehearsal m2');
-    await cluster.type('alice', 'restore rehearsal m2');
+    expect(await expectRun(cluster.type('alice', 'abort'), 'aborted')).toContain(
+      'restore rehearsal m2 --move-instances',
+    );
+    await cluster.type('alice', 'restore rehearsal m2 --move-instances');
     await expectRun(cluster.type('bob', 'approve --confirm-stop 1'), 'succeeded');
     expect(listRunning(cluster)).toEqual(AT_HOME);
   }, 300_000);
@@ -82,7 +84,7 @@ describe.skipIf(process.platform !== 'linux')('on the simulator', () => {
   test('status names an instance that a paused or aborted evacuation left stopped, until it has run again', async () => {
     const cluster = await openSimulatedConsole('restricted', 'evacuation-fails');
     const readStatus = async () => only(await cluster.type('alice', 'status rehearsal'), 'status');
-    await cluster.type('alice', 'evacuate rehearsal m2');
+    await cluster.type('alice', 'evacuate rehearsal m2 --move-instances');
     await expectRun(cluster.type('bob', 'approve --confirm-stop 2'), 'paused');
     expect((await readStatus()).findings).toContainEqual(
       expect.objectContaining({
@@ -111,7 +113,7 @@ describe.skipIf(process.platform !== 'linux')('on the simulator', () => {
     cluster.onReceived('m2', 'lockstep-member evacuate', () => {
       findInstance(cluster.world, 'web2').instance.config = { 'cluster.evacuate': 'stop' };
     });
-    await cluster.type('alice', 'evacuate rehearsal m2');
+    await cluster.type('alice', 'evacuate rehearsal m2 --move-instances');
     const lines = cluster.type('bob', 'approve --confirm-stop 2');
     const sentences = 'Not as planned: web2 is stopped on m2 (planned: running on m1 or m3). Left stopped: web2.';
     expect(await expectRun(lines, 'succeeded')).toContain(sentences);
@@ -121,7 +123,7 @@ describe.skipIf(process.platform !== 'linux')('on the simulator', () => {
       unread: [],
     });
     expect(JSON.stringify(only(await cluster.type('alice', 'timeline rehearsal'), 'timeline'))).toContain(sentences);
-    await cluster.type('alice', 'restore rehearsal m2');
+    await cluster.type('alice', 'restore rehearsal m2 --move-instances');
     const restored = cluster.type('bob', 'approve --confirm-stop 1');
     await expectRun(restored, 'succeeded');
     expect(findLastData(await restored, 'run').instances).toBeNull();
@@ -138,7 +140,7 @@ describe.skipIf(process.platform !== 'linux')('on the simulator', () => {
       m2.instances.splice(0, 1, stray);
       m1.instances.push(Object.assign(web2, { pid: null, config: { 'volatile.evacuate.origin': 'm2' } }));
     });
-    await cluster.type('alice', 'evacuate rehearsal m2');
+    await cluster.type('alice', 'evacuate rehearsal m2 --move-instances');
     const paused = await expectRun(cluster.type('bob', 'approve --confirm-stop 2'), 'paused');
     expect(paused).toContain(
       'web2 runs on m2 but is recorded on m1 (planned: running on m1 or m3). Left stopped: db2.',

@@ -78,11 +78,11 @@ describe.skipIf(process.platform !== 'linux')('commands at the shell', () => {
       return requester;
     };
 
-    const rejected = await request('evacuate rehearsal m2');
+    const rejected = await request('evacuate rehearsal m2 --move-instances');
     expect((await run([...as('bob', 'reject'), `it's "late" now`])).code).toBe(0);
     expect(await rejected.ended).toMatchObject({ code: 1, stdout: expect.stringContaining(`it's "late" now`) });
 
-    const interrupted = await request('evacuate rehearsal m2');
+    const interrupted = await request('evacuate rehearsal m2 --move-instances');
     interrupted.child.kill('SIGINT');
     const { code, stdout, stderr } = await interrupted.ended;
     expect(code).toBe(130);

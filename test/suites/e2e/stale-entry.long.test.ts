@@ -37,7 +37,11 @@ const RUNS: readonly (readonly [string, ...(readonly [string, string?])[]])[] = 
   ['upgrade-due', ['upgrade rehearsal']],
   ['member-stopped', ['restart rehearsal'], ['unhold rehearsal'], ['hold rehearsal']],
   ['reboot-required', ['reboot rehearsal m1', '--confirm-stop 2']],
-  ['reboot-required', ['evacuate rehearsal m1', '--confirm-stop 2'], ['restore rehearsal m1', '--confirm-stop 2']],
+  [
+    'reboot-required',
+    ['evacuate rehearsal m1 --move-instances', '--confirm-stop 2'],
+    ['restore rehearsal m1 --move-instances', '--confirm-stop 2'],
+  ],
   ['member-dead', ['remove rehearsal m3', '--confirm-dead m3']],
   ['majority-dead', ['recover rehearsal --dead m2,m3', '--confirm-dead m2,m3']],
   ['database-damaged', ['resync rehearsal m2']],

@@ -4,6 +4,14 @@ import { SCENARIOS } from '../../../src/simulator/scenarios.ts';
 import { FRONT_ENDS } from './front-ends.ts';
 import { type Journey, PLANNING_COMMANDS } from './team.ts';
 
+const [STOP, MOVE] = [/^Stop in place$/, /^Move with disks$/];
+
+/** Types the first example of `evacuate`, and answers its question. */
+async function requestEvacuation(team, choice: RegExp) {
+  await team.tryExample('evacuate');
+  return team.press('ada', choice);
+}
+
 /** Where the example of a command needs more than a healthy cluster. */
 const EXAMPLES: Readonly<Record<string, Partial<Journey>>> = {
   recover: { scenario: 'downgraded-all', runs: ['patch-in-place'] },
@@ -12,15 +20,21 @@ const EXAMPLES: Readonly<Record<string, Partial<Journey>>> = {
   resync: { scenario: 'database-damaged' },
   remove: { scenario: 'member-dead' },
   'recover-quorum': { scenario: 'majority-dead' },
+  evacuate: {
+    async play(team) {
+      await requestEvacuation(team, STOP);
+      await team.approve();
+    },
+  },
   restore: {
     runs: ['evacuate', 'restore'],
     async play(team) {
       // There is nothing to restore yet, so this must leave no run.
       await team.tryExample('restore');
-      for (const name of ['evacuate', 'restore']) {
-        await team.tryExample(name);
-        await team.approve();
-      }
+      await requestEvacuation(team, STOP);
+      await team.approve();
+      await team.tryExample('restore');
+      await team.approve();
     },
   },
 };
@@ -95,7 +109,7 @@ const DECISIONS: readonly Journey[] = [
     scenario: 'healthy',
     runs: ['evacuate', 'restore'],
     async play(team) {
-      const plan = await team.tryExample('evacuate');
+      const plan = await requestEvacuation(team, MOVE);
       await team.copy('ben', plan, 'approve');
       await team.copy('ada', plan, 'restore');
       await team.approve();
@@ -117,7 +131,7 @@ const DECISIONS: readonly Journey[] = [
     scenario: 'evacuation-fails',
     runs: ['evacuate'],
     async play(team) {
-      await team.tryExample('evacuate');
+      await requestEvacuation(team, MOVE);
       await team.approve();
       await team.press('ada', /^Retry/);
     },
@@ -127,7 +141,7 @@ const DECISIONS: readonly Journey[] = [
     scenario: 'evacuation-fails',
     runs: ['evacuate'],
     async play(team) {
-      await team.tryExample('evacuate');
+      await requestEvacuation(team, MOVE);
       await team.approve();
       await team.copy('ada', await team.status(), 'resume');
     },
@@ -137,9 +151,10 @@ const DECISIONS: readonly Journey[] = [
     scenario: 'evacuation-fails',
     runs: ['evacuate aborted', 'restore'],
     async play(team) {
-      await team.tryExample('evacuate');
+      await requestEvacuation(team, MOVE);
       await team.approve();
       await team.copy('ada', await team.press('ada', /^Abort/), 'restore');
+      await team.press('ada', MOVE);
       await team.approve();
     },
   },

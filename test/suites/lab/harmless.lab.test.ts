@@ -152,35 +152,38 @@ describe.each(['snap', 'incus'] as const)('%s', (packaging) => {
     expect(requireLastData(await type('ok-to-stop lab m2'), 'ok-to-stop').reasons).toMatchObject([
       { code: 'has-backups' },
     ]);
-    for (const name of ['evacuate', 'reboot']) expect(await readRefusal(`${name} lab m2`)).toContain('c2/daily');
+    for (const name of ['evacuate', 'reboot'])
+      expect(await readRefusal(`${name} lab m2 --move-instances`)).toContain('c2/daily');
 
     await client('config set c2 cluster.evacuate=stop');
-    await run('evacuate lab m2', 'approve --confirm-stop 1');
-    await run('restore lab m2');
+    await run('evacuate lab m2 --move-instances', 'approve --confirm-stop 1');
+    await run('restore lab m2 --move-instances');
     expect(await listInstances()).toEqual(AT_HOME);
     expect(await lab.must('m2', `ls ${pkg.dataDir}/backups/instances/c2`)).toBe('daily');
 
     const deleteBackup = () => client('query -X DELETE /1.0/instances/c2/backups/daily');
     await deleteBackup();
     await client('config unset c2 cluster.evacuate');
-    await run('evacuate lab m2', 'approve --confirm-stop 1');
+    await run('evacuate lab m2 --move-instances', 'approve --confirm-stop 1');
     await backUp();
-    expect(await readRefusal('restore lab m2')).toContain('c2/daily');
+    expect(await readRefusal('restore lab m2 --move-instances')).toContain('c2/daily');
     await deleteBackup();
-    await run('restore lab m2', 'approve --confirm-stop 1');
+    await run('restore lab m2 --move-instances', 'approve --confirm-stop 1');
     expect(await listInstances()).toEqual(AT_HOME);
   });
 
   testOnSnap('a protected instance is not moved by LXD 5.0.2', async () => {
     await client('config set c2 security.protection.delete=true');
-    expect(await readRefusal('evacuate lab m2')).toContain('security.protection.delete');
+    expect(await readRefusal('evacuate lab m2 --move-instances')).toContain('security.protection.delete');
   });
 
   test('a paused restore names the instance that it has left stopped, also after a retry', async () => {
-    await run('evacuate lab m2', 'approve --confirm-stop 1');
+    await run('evacuate lab m2 --move-instances', 'approve --confirm-stop 1');
     const pool = `$(ls -d ${pkg.dataDir}/storage-pools/*/containers)`;
     await lab.must('m2', `nsenter -m -t ${formatDaemonPid(pkg)} mount -t tmpfs -o size=64k small ${pool}`);
-    expect(await run('restore lab m2', 'approve --confirm-stop 1', 'paused')).toContain('Left stopped: c2');
+    expect(await run('restore lab m2 --move-instances', 'approve --confirm-stop 1', 'paused')).toContain(
+      'Left stopped: c2',
+    );
     expect(getRunCardJson(await type('resume retry'))).toContain('Left stopped: c2');
     expect((await readStatus()).findings).toContainEqual(
       expect.objectContaining({ kind: 'instance-left-stopped', severity: 'warning' }),

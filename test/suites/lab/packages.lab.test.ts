@@ -163,20 +163,19 @@ async function awaitEndOfUpgrade(): Promise<void> {
 }
 
 async function evacuateAndRestore(): Promise<void> {
-  await run('evacuate lab m2', 1);
+  await run('evacuate lab m2 --move-instances', 1);
   expect(await listInstances('m1')).toEqual([AT_HOME[0], expect.stringMatching(/^c2,RUNNING,m[13]$/), AT_HOME[2]]);
-  await run('restore lab m2', 1);
+  await run('restore lab m2 --move-instances', 1);
   expect(await listInstances('m1')).toEqual(AT_HOME);
   await expectUntouched(['m1', 'm3']);
 }
 
-/** The refusal for an instance with a stored backup offers the option. No disk is copied, so the container keeps its inode. */
+/** No disk is copied, so the container keeps its inode and its stored backup. */
 async function rebootInPlace(): Promise<void> {
   await lab.must('m3', `${pkg.client} query --wait -X POST -d '{"name":"kept"}' /1.0/instances/c3/backups`);
   const readInode = () => lab.must('m3', `stat -c %i ${pkg.dataDir}/containers/c3/`);
   const inode = await readInode();
-  const [offered] = /reboot lab m3 --stop-instances/.exec(requireLastData(await type('reboot lab m3'), 'refusal').next);
-  await run(offered, 1);
+  await run('reboot lab m3', 1);
   expect([await listInstances('m1'), await readInode()]).toEqual([AT_HOME, inode]);
   expect(await lab.must('m3', `${pkg.client} query /1.0/instances/c3/backups`)).toContain('kept');
   await run('evacuate lab m3 --stop-instances', 1);
@@ -256,9 +255,9 @@ describe('Incus 6.0', () => {
       'm2',
       'incus init busybox pinned --target m2 </dev/null && incus config device add pinned d disk source=/mnt path=/mnt',
     );
-    await run('evacuate lab m2', 1);
+    await run('evacuate lab m2 --move-instances', 1);
     expect(await listInstances('m1')).toContain('pinned,STOPPED,m2');
-    await run('restore lab m2', 1);
+    await run('restore lab m2 --move-instances', 1);
     await lab.must('m1', 'incus delete pinned');
     workloads = await readMemberPids(lab, ALL);
     await rebootOne();
@@ -441,13 +440,7 @@ describe("Debian's LXD", () => {
     await rebootOne();
   });
 
-  test('is too old for --stop-instances, and the setting that the refusal names has the same effect', async () => {
-    const { reasons } = requireLastData(await type('reboot lab m3 --stop-instances'), 'refusal');
-    expect(reasons).toMatchObject([{ code: 'strategy-not-available' }]);
-    await lab.must('m3', `lxc config set c3 ${/cluster\.evacuate=\w+/.exec(reasons[0].text)[0]}`);
-    await run('evacuate lab m3', 1);
-    expect(await listInstances('m1')).toEqual([AT_HOME[0], AT_HOME[1], 'c3,STOPPED,m3']);
-  });
+  test('reboot and evacuate stop the instances in place, although the daemon has no such mode', rebootInPlace);
 
   // Debian has only one build per release, so the rows are raised as a newer build would have left them.
   test.for([{ restarted: ALL }, { restarted: ['m3'] }])(

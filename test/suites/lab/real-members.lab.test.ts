@@ -152,9 +152,9 @@ describe('with a SIGKILL', () => {
   });
 
   test('evacuate and restore move only the container of that member', async () => {
-    await runKilledAfter('evacuate', 'evacuate lab m2', 'approve --confirm-stop 1');
+    await runKilledAfter('evacuate', 'evacuate lab m2 --move-instances', 'approve --confirm-stop 1');
     expect(await listInstances('m1')).toEqual([AT_HOME[0], expect.stringMatching(/^c2,RUNNING,m[13]$/), AT_HOME[2]]);
-    await runKilledAfter('restore', 'restore lab m2', 'approve --confirm-stop 1');
+    await runKilledAfter('restore', 'restore lab m2 --move-instances', 'approve --confirm-stop 1');
     expect(await listInstances('m1')).toEqual(AT_HOME);
     await expectWorkloadsUntouched(['m1', 'm3']);
   });

@@ -150,7 +150,7 @@ test('an evacuation that fails halfway pauses with the error, and restore return
       `cp -a ${POOL} /tmp/pool && mount -t tmpfs -o size=2m pool ${POOL} && cp -a /tmp/pool/. ${POOL}`,
     );
   }
-  await type('alice', 'reboot lab m2');
+  await type('alice', 'reboot lab m2 --move-instances');
   const paused = await type('bob', 'approve');
   expectRun(paused, 'paused');
   expectExplained(data, { reason: 'evacuate-failed' });
@@ -159,7 +159,7 @@ test('an evacuation that fails halfway pauses with the error, and restore return
   expect(await readLocations()).toMatch(/^a1,m1 a2,m[13] a3,m3 b2,m2$/);
 
   for (const member of ['m1', 'm3']) await lab.must(member, `mount -o remount,size=64m ${POOL}`);
-  await type('alice', 'restore lab m2');
+  await type('alice', 'restore lab m2 --move-instances');
   expectRun(await type('bob', 'approve'), 'succeeded');
   expect(await readLocations()).toBe(AT_HOME);
   expect(await readEvacuated()).toEqual([]);
@@ -197,7 +197,7 @@ test('a reboot needs its own step group, and --needed takes only the hosts that 
   const { type } = await prepare('restricted', { groups: ['service', 'instances', 'database', 'snap'] });
   const refusal = requireLastData(await type('alice', 'reboot lab'), 'refusal');
   expect(refusal.reasons.map(({ code }) => code)).toEqual(['group-not-allowed']);
-  await type('alice', 'evacuate lab m2');
+  await type('alice', 'evacuate lab m2 --move-instances');
   expectRun(await type('bob', 'approve'), 'succeeded');
 
   await setUpAccess(lab, 'restricted');
@@ -206,7 +206,7 @@ test('a reboot needs its own step group, and --needed takes only the hosts that 
   expectRun(await type('bob', 'approve'), 'succeeded');
   expect(await countReboots()).toEqual([0, 1, 0]);
   expect(await readEvacuated()).toEqual(['m2']);
-  await type('alice', 'restore lab m2');
+  await type('alice', 'restore lab m2 --move-instances');
   expectRun(await type('bob', 'approve'), 'succeeded');
   expect(await readLocations()).toBe(AT_HOME);
 });

@@ -289,7 +289,7 @@ test('no instance is evacuated to a suspended zpool', async ({ onTestFinished })
 
   await cluster.sh('lab-disk fail 1; zfs create local/extra >/dev/null 2>&1 </dev/null &');
   await cluster.session.waitFor('m1', 'grep -x SUSPENDED /proc/spl/kstat/zfs/local/state');
-  const { reasons } = await cluster.ask('evacuate lab m2', 'refusal');
+  const { reasons } = await cluster.ask('evacuate lab m2 --move-instances', 'refusal');
   expect(reasons).toEqual([
     expect.objectContaining({ code: 'not-ok-to-stop', text: saying(/to m1, where a storage pool/) }),
   ]);
@@ -297,5 +297,5 @@ test('no instance is evacuated to a suspended zpool', async ({ onTestFinished })
   await cluster.sh('lab-disk repair 1');
   await cluster.follow((await cluster.explain()).remediation);
   await cluster.expectAllClear();
-  await cluster.ask('evacuate lab m2', 'plan');
+  await cluster.ask('evacuate lab m2 --move-instances', 'plan');
 });

@@ -139,6 +139,12 @@ const ANSWERS: Readonly<Record<string, Answer>> = {
     says: [/offline for 1 d/, /changes that need every member fail/, /Start LXD on m2: recover prod$/],
     next: /^(?!.*restore).*start/i,
   },
+  '15877-evacuation-is-still-running': {
+    findings: ['info member-evacuated m1'],
+    says: [/m1 is being evacuated.*db1 still runs there/, /^(?!.*restore prod)/],
+    next: /^Wait until the evacuation of m1 has finished/,
+    isHealthy: true,
+  },
   '18330-patch-needs-an-unavailable-pool': {
     findings: ['critical crash-loop-other-cause m2'],
     says: [/needs every storage pool/, /Placeholder volume does not exist/, /6\.9/],

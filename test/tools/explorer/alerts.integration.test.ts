@@ -23,7 +23,7 @@ test('the return of one of two dead hosts mentions nobody', async () => {
 });
 
 test('behind a paused run, each outage mentions people, and so does the reminder', { timeout: 120_000 }, async () => {
-  const pause = { kind: 'run', line: 'evacuate prod m2', pauses: true, intervals: 1 };
+  const pause = { kind: 'run', line: 'evacuate prod m2 --move-instances', pauses: true, intervals: 1 };
   const actions = [
     pause,
     crash('m3'),

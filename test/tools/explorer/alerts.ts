@@ -87,7 +87,7 @@ export function createAlertStory(seed: number): AlertStory {
         line: `${pick(['restart', 'evacuate', 'restore', 'reboot'])} prod ${pick(members)}`,
         pauses: false,
       },
-      { kind: 'run', line: `evacuate prod ${pick(members)}`, pauses: true },
+      { kind: 'run', line: `evacuate prod ${pick(members)} --move-instances`, pauses: true },
       { kind: 'restart Lockstep' },
     ]);
   const episode = () => {

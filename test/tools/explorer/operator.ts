@@ -117,6 +117,9 @@ export class Operator {
       const { reasons = [], next = '' } = refusal?.data ?? {};
       this.#log(`  refused: ${reasons.map(({ text }) => text).join(' ')} Next: ${next}`);
       if (refusal !== undefined) await this.#advice.checkRefusal(refusal, line);
+      // Reboots cover stopping in place, so the operator answers with the last choice, which moves the instances.
+      const choice = refusal?.message.actions.at(-1)?.command;
+      if (choice !== undefined) return this.request(choice, steps, beforeApproval);
       return reasons.map(({ code }) => code);
     }
     const text = readText(plan);

@@ -14,7 +14,7 @@ const REQUESTS = [
   'recover prod',
   'evacuate prod MEMBER',
   'restore prod MEMBER',
-  'reboot prod MEMBER',
+  'reboot prod MEMBER --move-instances',
   'renew-certificate prod',
   'unhold prod',
 ];

@@ -29,7 +29,7 @@ export async function buildRebootSamples(platform: ChatPlatform): Promise<readon
     maintenance: { read: async () => buildMaintenance(Object.fromEntries(hosts)) },
   });
   const plans = {
-    evacuate: await stage.say('ada', 'evacuate prod m2 --dry-run'),
+    evacuate: await stage.say('ada', 'evacuate prod m2 --move-instances --dry-run'),
     reboot: await stage.say('ada', 'reboot prod'),
   };
   const planned = await stage.newestRun();

@@ -47,6 +47,7 @@ export function checkEvacuated(context: DiagnosisContext): readonly Finding[] {
       (node.reachable && !isReady(node)) || (findSilenceMs(node) !== null && !justStarted.includes(node.member)),
   );
   const stopped = listStoppedByEvacuation(context, memberNames(affected));
+  const ongoing = findOngoingEvacuations(context, memberNames(affected));
   const silences = stuck.flatMap((node) => findSilenceMs(node) ?? []);
   const silentMs = silences.length === 0 ? null : Math.max(...silences);
   return reportIfAny(affected, {
@@ -55,11 +56,25 @@ export function checkEvacuated(context: DiagnosisContext): readonly Finding[] {
       stuck: memberNames(stuck),
       silentMs,
       ...(stopped.length > 0 && { stopped }),
+      ...(ongoing !== null && { ongoing }),
       ...(findHealing(context.reached) !== null && { healed }),
     },
     severity: stuck.length > 0 ? 'warning' : 'info',
     evidence: ownRowEvidence(context, affected),
   });
+}
+
+/** A member counts as evacuated from the moment its evacuation begins. The operations of an offline one are leftovers. */
+function findOngoingEvacuations(
+  { reached }: DiagnosisContext,
+  members: readonly string[],
+): NonNullable<EvacuationParams['member-evacuated']['ongoing']> | null {
+  if (members.length === 0) return null;
+  const { moving } = readPlacement(reached);
+  const busy = reached.filter((node) => members.includes(node.member) && isOnline(node) && moving.has(node.member));
+  if (busy.length === 0) return null;
+  const running = busy.flatMap(({ facts }) => facts.instances?.running ?? []).map(({ name }) => toInstanceLabel(name));
+  return { members: memberNames(busy), running };
 }
 
 /** The records do not show whether the evacuation was to leave these instances there, or broke off before it moved them. */

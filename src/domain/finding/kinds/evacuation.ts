@@ -10,6 +10,8 @@ export interface EvacuationParams {
     readonly silentMs: number | null;
     /** The instances there that ran before the evacuation, and run nowhere now. Untrusted member output. */
     readonly stopped?: readonly string[];
+    /** The members whose evacuation has not ended, and the instances that still run there. Untrusted member output. */
+    readonly ongoing?: { readonly members: readonly MemberName[]; readonly running: readonly string[] };
     /** Set if healing is on: the members that have been silent for longer than its threshold. */
     readonly healed?: readonly MemberName[];
   };

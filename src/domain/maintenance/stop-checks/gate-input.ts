@@ -3,7 +3,7 @@ import type { MemberName } from '../../common/ids.ts';
 import { err } from '../../common/result.ts';
 import type { MaintenanceFacts, MaintenanceObservation, Reading } from '../../observation/maintenance-facts.ts';
 import type { StopTime } from '../running-operations.ts';
-import type { StopAssessment } from '../stop-results.ts';
+import type { StopAssessment, StopScope } from '../stop-results.ts';
 
 export interface StopGateInput {
   /** Scope `daemon` needs only the member's own facts. */
@@ -11,8 +11,8 @@ export interface StopGateInput {
   readonly member: MemberName;
   /** `daemon`: only LXD restarts, and instances keep running. `host`: the member is evacuated and its host stops. */
   readonly scope: 'daemon' | 'host';
-  /** The evacuation stops every instance, whatever its `cluster.evacuate`. */
-  readonly stopsInPlace?: boolean;
+  /** By default, the evacuation treats each instance according to its `cluster.evacuate`. */
+  readonly stops?: StopScope | undefined;
   /** The caller evacuates the member even if no instance runs on it. */
   readonly alwaysEvacuates?: boolean;
   /** By default, the member would stop now. */
@@ -22,9 +22,15 @@ export interface StopGateInput {
 /** One check's share of the assessment. */
 export type CheckResult = Partial<Omit<StopAssessment, 'member'>>;
 
-export function findMaintenanceFacts(maintenance: MaintenanceObservation, member: MemberName): MaintenanceFacts | null {
+export function findMaintenanceFacts(maintenance: MaintenanceObservation, member: string): MaintenanceFacts | null {
   const facts = maintenance.find((one) => one.member === member)?.facts;
   return facts?.ok === true ? facts.value : null;
+}
+
+/** Whether the member is carrying out an evacuation or a restore. Unlike other moves, these name no instance. */
+export function isChangingState(maintenance: MaintenanceObservation, member: MemberName): boolean {
+  const operations = findMaintenanceFacts(maintenance, member)?.operations;
+  return operations?.ok === true && operations.value.some(({ isMove, instance }) => isMove && instance === undefined);
 }
 
 /** Returns one part of the member's facts. The error is null if the member was not asked. */

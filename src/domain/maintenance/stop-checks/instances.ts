@@ -12,15 +12,17 @@ import {
   failsOnProtection,
   failsToRefresh,
   failsWithoutTarget,
+  hasLocalDisk,
   isInterrupted,
+  isMoved,
   isStatefulVm,
   leavesVolume,
   listTargets,
   predictFate,
 } from '../instance-fate.ts';
-import type { Fate, StopBlocker } from '../stop-results.ts';
+import type { Fate, StopBlocker, StopScope } from '../stop-results.ts';
 import { checkOwnPools, checkSilentPools, noteUnmeasuredPools } from './storage.ts';
-import { type CheckResult, readOwn, type StopGateInput } from './gate-input.ts';
+import { type CheckResult, isChangingState, readOwn, type StopGateInput } from './gate-input.ts';
 import {
   checkTargetLinks,
   checkTargets,
@@ -50,11 +52,12 @@ export function checkInstances(context: DiagnosisContext, input: StopGateInput):
       .filter((name) => name !== input.member && isTarget(context, name)),
     rules: getDaemonRules(context.pkg, own.facts.api?.version ?? null, own.version),
   };
-  const isEvacuated = own.liveRow?.state === 'evacuated';
+  // The state changes when an evacuation begins.
+  const isEvacuated = own.liveRow?.state === 'evacuated' && !isChangingState(input.maintenance, input.member);
   const instances = reading.value.instances.map((instance) =>
-    predictInstance(instance, evacuation, { isEvacuated, stopsInPlace: input.stopsInPlace === true }),
+    predictInstance(instance, evacuation, { isEvacuated, stops: input.stops }),
   );
-  const moved = selectByFate(instances, 'migrated', 'live-migrated', 'moved', 'unknown');
+  const moved = instances.filter(({ fate }) => isMoved(fate));
   const touched = [...moved, ...instances.filter(({ isRunning }) => isRunning)];
   const listArrivals = (member: MemberName): readonly MemberInstance[] =>
     moved.filter((instance) => listTargets(instance, evacuation).includes(member));
@@ -79,14 +82,26 @@ type PredictedInstance = MemberInstance & { readonly fate: Fate };
 function predictInstance(
   original: MemberInstance,
   evacuation: EvacuationContext,
-  { isEvacuated, stopsInPlace }: { readonly isEvacuated: boolean; readonly stopsInPlace: boolean },
+  { isEvacuated, stops }: { readonly isEvacuated: boolean; readonly stops: StopScope | undefined },
 ): PredictedInstance {
-  const instance = isEvacuated || stopsInPlace ? { ...original, evacuateMode: 'stop' } : original;
+  const cause = findRequestedStop(original, evacuation, stops);
+  const instance = isEvacuated || cause !== null ? { ...original, evacuateMode: 'stop' } : original;
   const fate = predictFate(instance, evacuation);
   if (fate.kind !== 'stopped') return { ...instance, fate };
   // An evacuated member is not evacuated again, so whatever still runs there stops with the host.
   if (isEvacuated) return { ...instance, fate: { kind: 'left-running' } };
-  return { ...instance, fate: stopsInPlace ? { ...fate, cause: 'requested' } : fate };
+  return { ...instance, fate: { ...fate, cause: cause ?? fate.cause } };
+}
+
+/** Returns why the request overrides the instance's own mode, as `member/lib/evacuation-mode.sh` does. */
+function findRequestedStop(
+  instance: MemberInstance,
+  { workload }: EvacuationContext,
+  stops: StopScope | undefined,
+): 'requested' | 'local-disk' | null {
+  if (stops === 'all') return 'requested';
+  const isKept = stops === 'local' && hasLocalDisk(instance, workload) && !instance.evacuateMode.endsWith('stop');
+  return isKept ? 'local-disk' : null;
 }
 
 function selectByFate(

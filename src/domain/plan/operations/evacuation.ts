@@ -1,12 +1,29 @@
 /** Message params of the operations `evacuate`, `restore` and `reboot`. */
 import type { ClusterName, MemberName } from '../../common/ids.ts';
 import type { InstanceRef } from '../../observation/maintenance-facts.ts';
-import type { InstanceFate, StopBlocker, StopNote } from '../../maintenance/stop-results.ts';
+import type { InstanceFate, StopBlocker, StopNote, StopScope } from '../../maintenance/stop-results.ts';
 
 type Members = readonly MemberName[];
-type NoOptions = object;
 
-export type EvacuationOptions = { readonly 'stop-instances'?: true };
+/** The options that say what happens to the instances. A request has at most one. */
+export const EVACUATION_MODES = ['stop-instances', 'stop-local', 'move-instances'] as const;
+export type EvacuationMode = (typeof EVACUATION_MODES)[number];
+export type EvacuationOptions = { readonly [Mode in EvacuationMode]?: true };
+
+export function findEvacuationMode(options: EvacuationOptions): EvacuationMode | null {
+  return EVACUATION_MODES.find((mode) => options[mode]) ?? null;
+}
+
+export function withEvacuationMode<Options extends object>(options: Options, mode: EvacuationMode): Options {
+  const others = Object.entries(options).filter(([name]) => !EVACUATION_MODES.some((known) => known === name));
+  return Object.fromEntries([...others, [mode, true]]) as Options;
+}
+
+/** Only `--move-instances` lets the daemon copy a local disk. */
+export function findStopScope(options: EvacuationOptions): StopScope | undefined {
+  if (options['move-instances']) return undefined;
+  return options['stop-instances'] ? 'all' : 'local';
+}
 
 export interface EvacuateTypes {
   readonly options: EvacuationOptions;
@@ -26,7 +43,7 @@ export interface ReturningInstance extends InstanceRef {
 }
 
 export interface RestoreTypes {
-  readonly options: NoOptions;
+  readonly options: Pick<EvacuationOptions, 'move-instances'>;
   readonly details: {
     readonly returning: readonly ReturningInstance[];
     /** The instances that the evacuation stopped on the member. */
@@ -65,7 +82,18 @@ export interface RebootTypes {
   };
 }
 
+/** These instances have local disks, and the request must name one of `choices`. */
+interface LocalDisks {
+  readonly member: MemberName;
+  readonly instances: readonly InstanceRef[];
+  readonly choices: readonly EvacuationMode[];
+}
+
 export interface EvacuationRefusals {
+  'stop-or-move': LocalDisks;
+  'stop-or-move-live': LocalDisks;
+  'copies-back': LocalDisks;
+  'changing-state': { readonly member: MemberName };
   'members-offline': { readonly members: Members };
   'already-evacuated': { readonly member: MemberName };
   'not-evacuated': { readonly member: MemberName };
@@ -73,7 +101,6 @@ export interface EvacuationRefusals {
   'partly-evacuated': { readonly cluster: ClusterName; readonly member: MemberName; readonly running: number };
   /** These instances would be moved live, but no member can take them. */
   'no-live-target': { readonly member: MemberName; readonly instances: readonly InstanceRef[] };
-  'no-stop-mode': { readonly members: Members };
   'only-voter-stays': { readonly member: MemberName };
   'instances-stranded': { readonly member: MemberName; readonly locations: readonly string[] };
   /** Lockstep runs on the member's host, or in this instance on it. */

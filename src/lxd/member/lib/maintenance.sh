@@ -11,6 +11,9 @@
 MAINTENANCE_DIR="$LOCKSTEP_DIR/maintenance"
 POLL_WAIT_SECONDS=10
 STATUS_WAIT_SECONDS=5
+# The end of an entry for `select_instance`, from the tables `instances` and `projects p`.
+INSTANCE_NAMES_SQL="hex(p.name) || ':' || hex(instances.name) || ':' || \
+CASE p.name WHEN 'default' THEN '' ELSE p.name || '/' END || instances.name"
 
 # still_pending [key=value...]: ends a step or its check while the awaited condition does not hold yet.
 still_pending() {
@@ -89,11 +92,11 @@ list_instance_entries() {
   instance_entries=$(print_entries "SELECT CASE WHEN hex(n.name)='$own_name_hex' THEN 'here' \
 WHEN hex(o.value)='$own_name_hex' THEN 'away' ELSE 'other' END || ':' || \
 CASE WHEN s.value IS NOT 'RUNNING' THEN 'off' WHEN o.value IS NULL THEN 'on' ELSE 'moving' END || ':' || \
-hex(p.name) || ':' || hex(i.name) || ':' || CASE p.name WHEN 'default' THEN '' ELSE p.name || '/' END || i.name \
-AS entry FROM instances i JOIN projects p ON p.id=i.project_id JOIN nodes n ON n.id=i.node_id \
-LEFT JOIN instances_config o ON o.instance_id=i.id AND o.key='volatile.evacuate.origin' \
-LEFT JOIN instances_config s ON s.instance_id=i.id AND s.key='volatile.last_state.power' \
-WHERE hex(n.name)='$own_name_hex' OR o.value IS NOT NULL ORDER BY p.name, i.name" \
+$INSTANCE_NAMES_SQL AS entry FROM instances \
+JOIN projects p ON p.id=instances.project_id JOIN nodes n ON n.id=instances.node_id \
+LEFT JOIN instances_config o ON o.instance_id=instances.id AND o.key='volatile.evacuate.origin' \
+LEFT JOIN instances_config s ON s.instance_id=instances.id AND s.key='volatile.last_state.power' \
+WHERE hex(n.name)='$own_name_hex' OR o.value IS NOT NULL ORDER BY p.name, instances.name" \
     '(here|away|other):[a-z]+:[0-9A-F]+:[0-9A-F]+:[A-Za-z0-9./_-]*')
 }
 
@@ -107,6 +110,20 @@ select_instance() {
   instance_path="/1.0/instances/$percent_encoded"
   percent_encode_hex "${instance_key%:*}"
   instance_query="?project=$percent_encoded"
+}
+
+# set_instance_config KEY VALUE [KEY VALUE...]: changes settings of the selected instance. An empty value unsets its key,
+# and nothing may need escaping in JSON. LXD erases a description that the request omits.
+set_instance_config() {
+  config_pairs=
+  while [ $# -ge 2 ]; do
+    config_pairs="$config_pairs,\"$1\":\"$2\""
+    shift 2
+  done
+  call_lxd_api 15 GET "$instance_path$instance_query" &&
+    instance_description=$(select_json_in "$lxd_response" metadata/description) || return 1
+  call_lxd_api 30 PATCH "$instance_path$instance_query" \
+    "{\"description\":\"$instance_description\",\"config\":{${config_pairs#,}}}"
 }
 
 # Sets $instance_status to `running` or `stopped` for the selected instance, as reported by the member that has it, or to

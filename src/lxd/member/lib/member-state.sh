@@ -12,6 +12,7 @@
 # `requests` and the last `conflict`. `changed` names the instances that users have stopped or moved meanwhile,
 # and `started`, `stopped-again`, `late` and `deleted` those that the step itself has started, stopped or deleted.
 . lib/concurrent-work.sh
+. lib/evacuation-mode.sh
 
 MAX_STATE_REQUESTS=5
 
@@ -107,6 +108,7 @@ change_member_state() {
     prepare_next_request
   done
   read_own_member || fail_state_change no-answer
+  revert_mode_overrides || fail_mode_change mode-not-reverted
   if [ "$state_action" = evacuate ]; then judge_evacuation; else judge_restore; fi
 }
 
@@ -117,6 +119,7 @@ request_state_change() {
   copies_before=$move_copies
   echo "$run_id" >"$state_unclear_file" && start_event_recording || save_state_result failed reason=write
   await_instance_operations
+  keep_instances_in_place || fail_keeping_in_place
   request_count=$((request_count + 1))
   percent_encode_hex "$own_name_hex"
   run_lxd_operation POST "/1.0/cluster/members/$percent_encoded/state" \
@@ -124,6 +127,8 @@ request_state_change() {
   state_request_status=$? request_error=$lxd_error is_moved=$is_confirmed
   await_instance_operations
   end_event_recording
+  # If the step goes on, it tries this again and reports a failure.
+  revert_mode_overrides
   if ! { find_stray_instances && uphold_user_stops; }; then
     [ "$state_request_status" = 0 ] || fail_request
     fail_state_change no-answer
@@ -137,6 +142,19 @@ request_state_change() {
   [ -z "$stray_labels" ] || save_state_result failed reason=may-run-elsewhere "$(print_label_value stopped "$stray_labels")"
   lxd_error=
   return "$state_request_status"
+}
+
+# fail_mode_change REASON
+fail_mode_change() { fail_state_change "$1" ${overridden_labels:+"$(print_label_value unchanged "$overridden_labels")"}; }
+
+# No request was sent, so no instance was stopped.
+fail_keeping_in_place() {
+  unkept_labels=$overridden_labels request_error=$lxd_error
+  end_event_recording
+  mark_stops_clear
+  revert_mode_overrides
+  overridden_labels=$unkept_labels lxd_error=$request_error
+  fail_mode_change mode-not-set
 }
 
 # Without events, an instance that the failed request has left stopped could pass for one that a user has stopped.

@@ -5,7 +5,7 @@
 define_restore() {
   describe instances change
   required run is_run_id; run_id=$value
-  state_action=restore state_mode=
+  state_action=restore stop_scope=
 }
 
 run_restore() { start_state_change; }
