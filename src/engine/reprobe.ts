@@ -35,9 +35,10 @@ export async function reprobeForPlan(context: RunContext, { plan }: Run): Promis
   const members = cluster.members.map(({ name }) => name).filter((name) => !listSkippedMembers(plan).includes(name));
   const procedure = readProcedure(plan);
   const { needsMaintenanceFacts, needsRaftLogs } = getRules(procedure);
+  const probing = reprobeCluster(context);
   const [snapshot, maintenance, raftLogs] = await Promise.all([
-    reprobeCluster(context),
-    needsMaintenanceFacts?.(procedure) ? deps.maintenance?.read(cluster, members, procedure) : undefined,
+    probing,
+    needsMaintenanceFacts?.(procedure) ? deps.maintenance?.read(cluster, members, procedure, probing) : undefined,
     needsRaftLogs ? deps.raftLogs?.read(cluster, members) : undefined,
   ]);
   return { ...snapshot, ...(maintenance && { maintenance }), ...(raftLogs && { raftLogs }) };

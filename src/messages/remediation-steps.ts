@@ -82,6 +82,7 @@ const TITLES_BY_FINDING: Partial<Record<RemediationAction, Partial<Record<Findin
   investigate: {
     'space-low': 'Free up space',
     'pool-degraded': 'Replace the failed disk',
+    'reboot-unsafe': 'Repair the host before its next reboot',
     'zfs-module-missing': 'Give the next kernel the ZFS module',
     'ceph-unhealthy': 'Repair Ceph',
     'ovn-degraded': "Repair OVN's databases",

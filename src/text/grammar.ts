@@ -75,6 +75,11 @@ export function formatMebibytes(bytes: number): string {
   return `${Math.floor(bytes / 1024 / 1024)} MiB`;
 }
 
+export function formatSize(bytes: number): string {
+  const gibibytes = bytes / 1024 ** 3;
+  return gibibytes < 1 ? formatMebibytes(bytes) : `${gibibytes.toFixed(gibibytes < 10 ? 1 : 0)} GiB`;
+}
+
 export function plural(count: number, singular: string, pluralForm: string = `${singular}s`): string {
   return `${count} ${count === 1 ? singular : pluralForm}`;
 }

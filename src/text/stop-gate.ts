@@ -1,6 +1,7 @@
 /** The text of the stop gate: why a member may not stop, and what an evacuation does to its instances. */
 import { fromProcessName } from '../domain/cluster/instances.ts';
-import { formatReported, inflect, joinSentences, listTruncated, plural, quoteOutput } from './grammar.ts';
+import { quote } from './shell-fragments.ts';
+import { formatReported, formatSize, inflect, joinSentences, listTruncated, plural, quoteOutput } from './grammar.ts';
 import { formatDuration } from './time.ts';
 import { assertNever } from '../domain/common/assert-never.ts';
 import type {
@@ -12,12 +13,16 @@ import type {
   StopNote,
 } from '../domain/maintenance/stop-results.ts';
 import type { InstanceRef, RunningOperation } from '../domain/observation/maintenance-facts.ts';
-import { formatEnableCommand, formatSnapCommand } from './shell-commands.ts';
+import type { BootHazard } from '../domain/finding/kinds/host.ts';
+import { formatBootDoubt, formatBootHazard, listBootRepairs } from './next-boot.ts';
+import { formatEnableCommand, formatShellCommand, formatSnapCommand } from './shell-commands.ts';
 import type { Packaging } from '../domain/observation/packaging.ts';
 
 export const MAINTENANCE_READ_ERRORS = {
   operations: (): string => 'the list of operations has an unexpected format',
   instances: (): string => 'the list of instances is malformed, or has more than 2000 instances or devices',
+  statuses: (): string => 'the daemon did not report the status of every running instance',
+  noStatuses: (): string => 'lockstep-member is outdated, and does not report whether one is frozen',
   timedOut: (): string => 'the command timed out',
   outdatedProgram: (cluster: string): string => `lockstep-member is outdated; run lockstep member-setup ${cluster}`,
 };
@@ -40,7 +45,7 @@ export function formatStopBlockers(
   const isUnread = (blocker: StopBlocker): blocker is Extract<StopBlocker, { kind: 'unknown' }> =>
     blocker.kind === 'unknown' &&
     blocker.check !== 'quorum' &&
-    (blocker.silent ?? blocker.kernelWithoutZfs) === undefined;
+    (blocker.silent ?? blocker.kernelWithoutZfs ?? blocker.bootDoubt) === undefined;
   const unknown = blockers.filter(isUnread);
   const sentences = blockers.map((blocker) => {
     if (!isUnread(blocker)) return formatStopBlocker(member, blocker, pkg);
@@ -59,6 +64,7 @@ export function formatStopBlocker(member: string, blocker: StopBlocker, pkg: Pac
   switch (blocker.kind) {
     case 'unknown':
       if (blocker.silent !== undefined) return formatSilentPools(member, blocker.silent);
+      if (blocker.bootDoubt !== undefined) return formatBootDoubt(member, blocker.bootDoubt);
       if (blocker.kernelWithoutZfs !== undefined)
         return `The storage pools of ${member} could not be listed, and its next kernel, ${formatReported(blocker.kernelWithoutZfs)}, has no ZFS module.`;
       return formatUnread([blocker.check], blocker.check === 'quorum' ? 'any online member' : member, blocker.text);
@@ -80,6 +86,10 @@ export function formatStopBlocker(member: string, blocker: StopBlocker, pkg: Pac
       return `Stopping ${member} would interrupt ${plural(blocker.operations.length, 'running operation')}: ${listOperations(blocker.operations)}.${formatOverdue(member, blocker)}`;
     case 'ephemeral':
       return `${listInstances(blocker.instances)} ${inflect(blocker.instances.length, 'is', 'are')} ephemeral, and ${pkg.product} deletes an ephemeral instance when it stops. Ask the owner to stop it, or to make it permanent.`;
+    case 'frozen':
+      return formatFrozen(blocker.instances, pkg);
+    case 'no-space':
+      return formatNoSpace(blocker, pkg);
     case 'evacuation-crash':
       return (
         `An evacuation would crash this version of ${pkg.product} on ${member}, because ${formatOwners(blocker)} a disk without a storage pool, such as a host path. ` +
@@ -113,6 +123,10 @@ export function formatStopBlocker(member: string, blocker: StopBlocker, pkg: Pac
       );
     case 'disabled-at-boot':
       return `${pkg.product} and the instances on ${member} would not start after a reboot, because a unit is disabled. Run there: ${formatEnableCommand(pkg)}`;
+    case 'packages-unfinished':
+    case 'initrd-missing':
+    case 'zfs-tools-missing':
+      return `${formatBootHazard(member, blocker)} ${formatBootRepair(member, blocker, pkg)}`;
     case 'zfs-module-missing':
       return (
         `${member} would boot kernel ${blocker.kernel}, which has no ZFS module, so its ZFS pools would not load. ` +
@@ -148,6 +162,39 @@ export function formatStopBlocker(member: string, blocker: StopBlocker, pkg: Pac
     default:
       return assertNever(blocker);
   }
+}
+
+function formatFrozen(instances: readonly InstanceRef[], { client, product }: Packaging): string {
+  const them = inflect(instances.length, 'it', 'them');
+  const [only] = instances.length === 1 ? instances : [];
+  const project = only === undefined || only.project === 'default' ? '' : ` --project ${quote(only.project)}`;
+  const name = only === undefined ? 'NAME' : `${quote(only.name)}${project}`;
+  return (
+    `${listInstances(instances)} ${inflect(instances.length, 'is', 'are')} frozen, and ${product} would start ${them} again after a stop or a move. ` +
+    `Ask the owner to stop ${them} (${client} stop --force ${name}) or to unfreeze ${them} (${client} start ${name}).`
+  );
+}
+
+function formatNoSpace(blocker: Extract<StopBlocker, { kind: 'no-space' }>, { client }: Packaging): string {
+  const { pool, target, neededBytes, freeBytes, isMeasured, isRestore } = blocker;
+  const subject = `The instances that ${isRestore === true ? 'would return' : 'may move'} to ${target}`;
+  const room = `storage pool ${formatReported(pool)} has room for ${formatSize(freeBytes)} there`;
+  const need = neededBytes === null ? '' : ` need up to ${formatSize(neededBytes)}`;
+  return joinSentences(
+    isMeasured
+      ? `${subject}${need}, but ${room}.`
+      : `${subject} could not be measured${need === '' ? '' : ` and may${need}`}, and ${room}.`,
+    `Free up space or enlarge the pool (${client} storage info ${quote(pool)} --target ${quote(target)}), or move some of them yourself (${client} move NAME --target MEMBER).`,
+  );
+}
+
+function formatBootRepair(member: string, hazard: BootHazard, pkg: Packaging): string {
+  const [{ text, commands }, ...alternatives] = listBootRepairs(member, hazard);
+  const lines = commands.map((command) => formatShellCommand(command, pkg));
+  return joinSentences(
+    alternatives.length === 0 ? null : 'The explain command lists all repairs.',
+    lines.length === 0 ? `${text}.` : `${text}: ${lines.join('; ')}`,
+  );
 }
 
 function formatSilentPools(

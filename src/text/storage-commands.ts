@@ -1,4 +1,4 @@
-/** The lines of the shell commands that repair local storage. Lockstep prints them, and runs none. */
+/** The lines of the shell commands that repair local storage and a host's next boot. Lockstep prints them, and runs none. */
 import { fromProcessName } from '../domain/cluster/instances.ts';
 import { assertNever } from '../domain/common/assert-never.ts';
 import type { StorageCommand, StorageToolCommand } from '../domain/remediation/shell-command.ts';
@@ -27,6 +27,10 @@ export const STORAGE_COMMAND_LINES: Lines = {
     `sudo nsenter -t ${formatDaemonPid(pkg)} -m umount -l ${quote(`${pkg.dataDir}/storage-pools/${pool}/containers/${name}`)}`,
   'force-restart-instance': ({ name }, pkg) => `${formatClient(pkg)} restart --force ${formatInstance(name)}`,
   'build-modules': ({ kernel }) => `sudo dkms autoinstall -k ${quote(kernel)}`,
+  // Unlike update-initramfs, this also gives the boot loader's entry its initrd.
+  'reconfigure-kernel': ({ kernel }) => `sudo dpkg-reconfigure ${quote(`linux-image-${kernel}`)}`,
+  'configure-pending': () => 'sudo dpkg --configure -a',
+  'reinstall-packages': ({ packages }) => `sudo apt-get install --reinstall -y ${packages.map(quote).join(' ')}`,
   'remove-kernel': ({ kernel }) => `sudo apt-get remove ${quote(`linux-image-${kernel}`)}`,
 };
 

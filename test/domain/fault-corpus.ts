@@ -136,6 +136,13 @@ const STORAGE_FAULTS: readonly ClusterObservation[] = [
     .filter((name) => name.startsWith('incus-'))
     .map((name) => ({ poolSpace: parseLocalPools(toPoolParts(readRecording(name)), 'm1', []) })),
   { pools: [ZFS_POOL], kernels: KERNEL_WITHOUT_ZFS },
+  { unfinishedPackages: { packages: [{ name: 'linux-image-6.1.0', isHalfInstalled: true }], isBusy: false } },
+  { kernels: { running: '6.1.0', installed: [{ version: '6.1.0', installedAt: 0, initrd: 'empty' }] } },
+  {
+    pools: [ZFS_POOL],
+    kernels: { running: '6.0.0', installed: [{ version: '6.1.0', installedAt: 0, hasZfs: true, zfsVersion: '2.3.1' }] },
+    snapZfs: { tools: ['2.2'], isExternal: false, supportsExternal: true },
+  },
 ].map((facts) => buildObservation(onM2({ facts })));
 
 export const FAULT_CORPUS: readonly ClusterObservation[] = [

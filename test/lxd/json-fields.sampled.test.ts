@@ -165,6 +165,18 @@ const READERS: [string, string, Record<string, unknown>, string][] = [
     { resources: sync({ inodes: { total: 0, used: 0 }, space: { total: 100, used: 95 } }) },
     'fast api {"total":100,"used":95}',
   ],
+  [
+    'probe/statuses.sh',
+    "echo '7/cmdline:[lxc monitor] /var/lib/lxd/containers web1' >process-lines; print_statuses",
+    { web1: sync({ name: 'web1', project: 'default', status_code: 110, config: { 'user.key': 'SECRET' } }) },
+    '{"name":"web1","project":"default","status_code":110}',
+  ],
+  [
+    'commands/measure-volumes.sh',
+    'print_own_pools',
+    { '1.0': sync(SERVER), sql: sql(['zfs local tank']) },
+    'zfs local tank',
+  ],
   ['lib/sql.sh', 'count_rows nodes 1 && echo $row_count', { sql: sql([3]) }, '3'],
   ['lib/dead-member.sh', 'print_raft_addresses', { sql: sql(['raft:m1:8443']) }, 'raft:m1:8443'],
   ['lib/server-info.sh', 'read_name_from "$(cat api)" && echo $server_name', { api: sync(SERVER) }, 'm1'],

@@ -26,13 +26,16 @@ const UNLISTED = [
   'dpkg',
   'dpkg-deb',
   'dpkg-query',
-  'systemd-run',
+  'lvs',
   'lxc',
   'lxd',
+  'modinfo',
   'snap',
   'ss',
   'sudo',
+  'systemd-run',
   'unsquashfs',
+  'zfs',
   'zpool',
 ];
 const LISTED = MEMBER_COMMANDS.map(({ name }) => name);

@@ -56,6 +56,7 @@ const ARGUMENTS: Record<string, readonly [string, RegExp]> = {
   mode: ['cleanup', /^(?:check|cleanup)$/],
   nonce: ['n1', /^[\w-]+$/],
   old: ['402', NUMBERS],
+  pools: ['local,fast', /^[\w+:@=-][\w.+:@=-]*(?:,[\w+:@=-][\w.+:@=-]*)*$/],
   fingerprint: ['a'.repeat(64), HASH],
   origin: ['current', /^(?:generated|supplied|current)$/],
   previous: ['none', /^(?:none|[0-9a-f]{64})$/],

@@ -23,6 +23,7 @@ const REVERSIBLE = `
   show-instance-log sql stage-certificate start start-shutdown-unit stop stop-activation stop-not-ready stop-plain
   stop-serving switch-channel tidy-upgrade unblock-store unset-noout update-members update-program use-host-zfs write-patch
   build-modules clear-zpool detach-volume remove-kernel scrub-zpool show-volume-group show-zpool with-daemon-tools
+  configure-pending reconfigure-kernel reinstall-packages
 `;
 
 test('every step and printed command is either reversible or in the table', () => {

@@ -1,6 +1,6 @@
 /** What operations read from a member beyond the probe, taken from the simulator's model. */
 import { err, ok } from '../../src/domain/common/result.ts';
-import type { MaintenanceFacts, Reading } from '../../src/domain/observation/maintenance-facts.ts';
+import type { MaintenanceFacts, PoolVolumes, Reading } from '../../src/domain/observation/maintenance-facts.ts';
 import type { RaftLog } from '../../src/domain/observation/raft-log.ts';
 import type { PortState, RemovalFacts } from '../../src/domain/observation/removal-facts.ts';
 import { parseWorkload } from '../../src/lxd/parse/workload.ts';
@@ -57,14 +57,23 @@ export function readWorkloadResponse(world: World, member: SimulatedMember): str
   return sendApiRequest(createContext(world, member), request)()?.body ?? '';
 }
 
+const VOLUME_BYTES = 2 ** 20;
+
+/** The model's instances are small, whatever else their pool holds. */
+export function measureVolumes({ instances }: SimulatedMember): readonly PoolVolumes[] {
+  const volumes = instances.map(({ name }) => ({ name, bytes: VOLUME_BYTES, freedBytes: VOLUME_BYTES }));
+  return [{ pool: 'local', volumes }];
+}
+
 export function readMaintenanceFacts(world: World, member: SimulatedMember): MaintenanceFacts {
-  const host = { bootId: getBootId(world, member), ceph: ok(null), ovn: ok([]) };
+  const host = { bootId: getBootId(world, member), frozen: ok([]), ceph: ok(null), ovn: ok([]) };
   if (!servesDatabase(world, member)) return { ...host, operations: err('no answer'), workload: err('no answer') };
   const running = new Set(member.instances.filter(({ pid }) => pid !== null).map(({ name }) => name));
   const operations = listRunningOperations(world, member);
   let workload: MaintenanceFacts['workload'] | undefined;
   return {
     ...host,
+    volumeSizes: measureVolumes(member),
     operations: ok(
       operations.map(({ id, action, createdAt, request }) => ({
         id,

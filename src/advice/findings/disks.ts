@@ -8,7 +8,14 @@ import type { StorageToolCommand } from '../../domain/remediation/shell-command.
 import { draftManual, type StepDraft, type Subject } from '../shared/step-drafts.ts';
 import { runOn } from '../../procedures/shared/manual-commands.ts';
 import type { PlannerContext } from '../../procedures/shared/planner-context.ts';
-import { formatMebibytes, formatReported, inflect, joinSentences, listTruncated } from '../../text/grammar.ts';
+import {
+  formatMebibytes,
+  formatSize,
+  formatReported,
+  inflect,
+  joinSentences,
+  listTruncated,
+} from '../../text/grammar.ts';
 import type { AdviceTable, FindingText } from '../shared/advice-table.ts';
 import { buildMetadataExtension, draftFreeSpace, formatRoomAdvice, MIB, runTools } from '../shared/free-space.ts';
 import { formatPools, formatPoolUsers } from '../shared/pool-users.ts';
@@ -81,11 +88,6 @@ function formatFull(where: string, says: LowSpace): FindingText {
 
 function formatFree({ lacksInodes, freeBytes, totalBytes }: LowSpace): string {
   return lacksInodes ? 'no inodes left' : `${formatSize(freeBytes)} of ${formatSize(totalBytes)} free`;
-}
-
-function formatSize(bytes: number): string {
-  const gibibytes = bytes / 1024 ** 3;
-  return gibibytes < 1 ? formatMebibytes(bytes) : `${gibibytes.toFixed(gibibytes < 10 ? 1 : 0)} GiB`;
 }
 
 function formatLoopFiles({ loopPools = [] }: LowSpace): string | null {

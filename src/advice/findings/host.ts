@@ -1,10 +1,18 @@
-/** What Lockstep says and advises about a host's clock, cluster address, LXCFS and due reboots. */
-import type { HostParams } from '../../domain/finding/kinds/host.ts';
-import { draftManual, withTypedCommand } from '../shared/step-drafts.ts';
+/** What Lockstep says and advises about a host's clock, cluster address, LXCFS and next boot. */
+import type { BootHazard, HostParams } from '../../domain/finding/kinds/host.ts';
+import { runOn } from '../../procedures/shared/manual-commands.ts';
+import { formatBootHazard, listBootRepairs } from '../../text/next-boot.ts';
+import { buildPart, draftManual, withTypedCommand } from '../shared/step-drafts.ts';
 import { formatReported, inflect, joinSentences, listTruncated } from '../../text/grammar.ts';
 import type { AdviceTable } from '../shared/advice-table.ts';
 import { draftAddressRepair, draftNameRepair } from '../shared/broken-links.ts';
 import { formatClockDistance } from '../shared/phrases.ts';
+
+const BOOT_HAZARD_DETAILS: Readonly<Record<BootHazard['kind'], string>> = {
+  'packages-unfinished': 'a package installation is unfinished',
+  'initrd-missing': 'its next kernel has no initrd',
+  'zfs-tools-missing': 'the snap has no ZFS tools for its next kernel',
+};
 
 export const HOST_ADVICE: AdviceTable<keyof HostParams> = {
   'clock-skew': {
@@ -80,6 +88,21 @@ export const HOST_ADVICE: AdviceTable<keyof HostParams> = {
       withTypedCommand(context, draftManual('reboot-host', members, `Reboot ${names} when convenient`), 'reboot', {
         needed: true,
       }),
+  },
+  'reboot-unsafe': {
+    describe: ({ members, says }) => ({
+      name: `${listTruncated(members)} is not safe to reboot`,
+      details: BOOT_HAZARD_DETAILS[says.kind],
+      cause: formatBootHazard(listTruncated(members), says),
+    }),
+    steps: ({ members, names, says }) => {
+      const [repair, ...alternatives] = listBootRepairs(names, says);
+      return {
+        ...draftManual('investigate', members, repair.text),
+        commands: runOn(members, ...repair.commands),
+        choices: alternatives.map(({ text, commands }) => buildPart(text, members, ...commands)),
+      };
+    },
   },
 };
 

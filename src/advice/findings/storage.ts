@@ -12,7 +12,7 @@ import { formatReported, inflect, listTruncated, quoteOutput } from '../../text/
 import { formatProjectName } from '../../text/storage-names.ts';
 import type { AdviceTable, FindingText } from '../shared/advice-table.ts';
 import { buildMetadataExtension, formatRoomAdvice, runTools } from '../shared/free-space.ts';
-import { advisePool } from '../shared/pool-hints.ts';
+import { advisePool, draftSnapZfsRepair, lacksSnapZfsTools } from '../shared/pool-hints.ts';
 import { formatPools, formatPoolUsers } from '../shared/pool-users.ts';
 import { draftResourceRepair, formatUnavailable } from '../shared/unavailable-resources.ts';
 
@@ -24,10 +24,13 @@ export const STORAGE_ADVICE: AdviceTable<keyof StorageParams> = {
       'failure' in says
         ? formatFailedPool(listTruncated(members), says, pkg)
         : formatUnavailable(members, says, 'Storage pool', pkg),
-    steps: (finding) =>
-      'failure' in finding.says
+    steps: (finding, context) => {
+      if (listErrors(finding.says).some((said) => lacksSnapZfsTools(said, context.pkg)))
+        return draftSnapZfsRepair(context, finding.members);
+      return 'failure' in finding.says
         ? draftPoolRepair(finding, finding.says)
-        : draftResourceRepair(finding, finding.says, 'fix-storage-pool', advisePool),
+        : draftResourceRepair(finding, finding.says, 'fix-storage-pool', advisePool);
+    },
   },
   'pool-degraded': {
     describe: ({ members, says: { zpool, pools, disks } }) => ({
@@ -76,6 +79,11 @@ export const STORAGE_ADVICE: AdviceTable<keyof StorageParams> = {
     },
   },
 };
+
+function listErrors(says: StorageParams['pool-unavailable']): readonly (string | null)[] {
+  if (!('failure' in says)) return says.resources.map(({ said }) => said);
+  return says.failure.of === 'error' ? [says.failure.said] : [];
+}
 
 function formatFailedPool(member: string, says: FailedPool, { product }: Packaging): FindingText {
   const { failure, instanceCount } = says;

@@ -1,8 +1,13 @@
 /** What to check about a storage pool that the daemon cannot use, whether it is online or fails to start. */
+import { memberNames } from '../../domain/common/ids.ts';
 import { findPoolError, type PoolError } from '../../domain/diagnosis/shared/pool-errors.ts';
 import type { UnavailableResource } from '../../domain/finding/shared-params.ts';
+import type { Packaging } from '../../domain/observation/packaging.ts';
 import type { Inspection } from '../../domain/remediation/shell-command.ts';
-import { quoteOutput } from '../../text/grammar.ts';
+import type { PlannerContext } from '../../procedures/shared/planner-context.ts';
+import { listTruncated, quoteOutput } from '../../text/grammar.ts';
+import { USE_HOST_ZFS } from '../../text/next-boot.ts';
+import { buildPart, draftManual, type Members, type StepDraft } from './step-drafts.ts';
 
 /** What to check, as a clause that follows "On m1,", and the command that shows it. */
 export type Hint = readonly [clause: string, inspection: Inspection];
@@ -41,6 +46,26 @@ const DRIVER_HINTS: readonly (readonly [RegExp, Hint])[] = [
   ],
   [/\blvm\b|volume group|thin ?pool/i, ['check that the volume group is present and active', 'lvm']],
 ];
+
+/** Whether the error says that the snap has no ZFS tools. It ignores those of the host, so installing them does not help. */
+export function lacksSnapZfsTools(said: string | null, { hasSnapd }: Packaging): boolean {
+  return hasSnapd && findPoolError(said) === 'zfs-tools';
+}
+
+/** The snap picks its tools only when it starts, so waiting does not help either. */
+export function draftSnapZfsRepair({ reached }: PlannerContext, members: Members): StepDraft {
+  const text =
+    `The LXD snap has no tools for the ZFS module of the running kernel on ${listTruncated(members)}. ` +
+    `Boot the previous kernel, or upgrade LXD to a release whose snap has them`;
+  const external = 'If the host can install ZFS tools that support the module, make the snap use them, and restart LXD';
+  const able = reached.filter(
+    ({ member, facts }) => members.includes(member) && facts.snapZfs?.supportsExternal === true,
+  );
+  return {
+    ...draftManual('fix-storage-pool', members, text, 'kernel-modules'),
+    choices: able.length === 0 ? [] : [buildPart(external, memberNames(able), ...USE_HOST_ZFS, { of: 'reload' })],
+  };
+}
 
 /** A known error says more than the driver. */
 export function advisePool({ driver, source, said }: Pick<UnavailableResource, 'driver' | 'source' | 'said'>): Hint {

@@ -8,7 +8,7 @@ import type { PlannerContext } from '../../procedures/shared/planner-context.ts'
 import { formatReported, inflect, listTruncated } from '../../text/grammar.ts';
 import { draftBugReport, draftLogReading, SEARCH_TRACKER } from './bug-reports.ts';
 import { draftFreeSpace } from './free-space.ts';
-import { advisePool } from './pool-hints.ts';
+import { advisePool, draftSnapZfsRepair } from './pool-hints.ts';
 
 /** What to do about a startup error, as a clause that follows "On m1,". `saves`: the database is backed up first. */
 type StartupFix = readonly [clause: string, ...shown: readonly (Inspection | 'saves')[]];
@@ -67,10 +67,13 @@ export function draftStartupRepair(context: PlannerContext, members: Members, li
   }
   if (line.frame !== undefined) return { ...draftBugReport(context, members), action: 'fix-startup-failure' };
   // Only the ZFS tools must match the kernel.
+  const isZfsTool = /^z(?:pool|fs)$/.test(tool ?? '');
+  if (isZfsTool && context.pkg.hasSnapd) {
+    const action = pools === undefined ? 'fix-startup-failure' : 'fix-storage-pool';
+    return { ...draftSnapZfsRepair(context, members), action };
+  }
   const known: StartupFix | undefined =
-    tool === null || /^z(?:pool|fs)$/.test(tool)
-      ? STARTUP_FIXES[pattern]
-      : [`install the package that provides ${formatReported(tool)}`];
+    tool === null || isZfsTool ? STARTUP_FIXES[pattern] : [`install the package that provides ${formatReported(tool)}`];
   if (known === undefined) return draftLogReading(context, members, 'fix-startup-failure');
   const [clause, ...shown] = known;
   return {

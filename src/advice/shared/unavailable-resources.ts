@@ -5,7 +5,7 @@ import { draftManual, type StepDraft, type Subject } from './step-drafts.ts';
 import { formatReported, inflect, joinSentences, listTruncated, quoteOutput } from '../../text/grammar.ts';
 import { formatDuration } from '../../text/time.ts';
 import type { FindingText } from './advice-table.ts';
-import type { Hint } from './pool-hints.ts';
+import { type Hint, lacksSnapZfsTools } from './pool-hints.ts';
 import { formatPoolUsers } from './pool-users.ts';
 
 export function formatUnavailable(
@@ -26,6 +26,9 @@ export function formatUnavailable(
       cause: `The creation succeeded on ${listTruncated(createdOn)} and is still pending on ${names}. No instance can use ${them} on any member, and ${pkg.product} does not try again.`,
     };
   }
+  const outlook = lacksSnapZfsTools(said, pkg)
+    ? "The snap picks its ZFS tools by the kernel's module, and only when it starts, so waiting does not help."
+    : `${pkg.product} retries every minute and continues by itself once the cause is fixed, so it needs no restart.`;
   const history =
     lasting === undefined
       ? null
@@ -39,10 +42,7 @@ export function formatUnavailable(
     cause: joinSentences(
       `${pkg.product} is online on ${names}, but no instance that uses ${them} can start there.`,
       users === undefined ? null : `That affects ${formatPoolUsers(users)}.`,
-      retried.length === 0
-        ? `${pkg.product} failed to create ${them} and does not try again.`
-        : (history ??
-            `${pkg.product} retries every minute and continues by itself once the cause is fixed, so it needs no restart.`),
+      retried.length === 0 ? `${pkg.product} failed to create ${them} and does not try again.` : (history ?? outlook),
     ),
   };
 }

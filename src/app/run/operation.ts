@@ -60,7 +60,9 @@ export async function planRequestedOperation(
   const reached = observation.members.filter(({ facts }) => facts !== null).map(({ member }) => member);
   const { needsMaintenanceFacts, needsRaftLogs } = getRules(request);
   const maintenance =
-    (needsMaintenanceFacts?.(request) ? await deps.maintenance?.read(cluster, reached, request) : null) ?? [];
+    (needsMaintenanceFacts?.(request)
+      ? await deps.maintenance?.read(cluster, reached, request, { observation })
+      : null) ?? [];
   const raftLogs = needsRaftLogs ? await deps.raftLogs?.read(cluster, reached) : undefined;
   const settings = { cluster, releases: deps.releases, instances: 'keep', confirmStop: 'at-approval', run } as const;
   const host = deps.ownHost === undefined ? {} : { ownHost: deps.ownHost };

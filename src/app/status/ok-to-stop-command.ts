@@ -21,9 +21,13 @@ export async function showOkToStop(
   const { deps } = ctx;
   const cluster = requireCluster(deps, clusterName);
   const member = requireMemberName(memberName);
+  const inspecting = inspectCluster(ctx, cluster);
+  const evacuation = { name: 'evacuate', members: [member], options: { 'move-instances': true } } as const;
   const [{ observation, diagnosis, answer }, maintenance = []] = await Promise.all([
-    inspectCluster(ctx, cluster),
-    deps.maintenance?.read(cluster, scope === 'daemon' ? [member] : undefined),
+    inspecting,
+    scope === 'daemon'
+      ? deps.maintenance?.read(cluster, [member])
+      : deps.maintenance?.read(cluster, undefined, evacuation, inspecting),
   ]);
   const settings = {
     cluster,

@@ -36,6 +36,7 @@ const EXPLAINED_BY_STATUS: readonly StopBlocker['kind'][] = [
   'target-unavailable',
   'resources-unavailable',
   'half-upgraded',
+  'zfs-tools-missing',
 ];
 
 export function okToStopData({ cluster, scope, assessment, needsReboot }: OkToStopView, pkg: Packaging): OkToStopData {

@@ -30,7 +30,7 @@ import { deadMemberRules } from './rules/dead-members.ts';
 import { checkDiskSpace, checkReadOnlyDisk, spaceRules } from './rules/disks.ts';
 import { checkEvacuated, healingRules, unfinishedWorkRules } from './rules/evacuation.ts';
 import { stuckDaemonRules } from './rules/hangs.ts';
-import { checkClockSkew, checkLxcfs, checkOwnAddress, checkRebootDue } from './rules/host.ts';
+import { checkClockSkew, checkLxcfs, checkOwnAddress, checkNextBoot, checkRebootDue } from './rules/host.ts';
 import { checkLxdMissing, checkNotSnap, packageRules } from './rules/installation.ts';
 import { instanceRules } from './rules/instances.ts';
 import { checkOutdatedName, inventoryRules } from './rules/inventory.ts';
@@ -93,6 +93,7 @@ const RULES: readonly Rule[] = [
   resourceRules,
   poolRules,
   checkZfsModule,
+  checkNextBoot,
   leftoverRules,
   lockRules,
   snapChangeRules,

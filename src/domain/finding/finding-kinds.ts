@@ -208,6 +208,7 @@ const ORDER: readonly FindingKind[] = [
   'space-low',
   'pool-degraded',
   'zfs-module-missing',
+  'reboot-unsafe',
   'evacuation-unfinished',
   'operation-stuck',
   'instance-down',

@@ -4,8 +4,9 @@
  */
 import type { DiagnosisContext } from '../diagnosis/diagnosis-context.ts';
 import { checkCeph } from './stop-checks/ceph.ts';
+import { checkFrozen } from './stop-checks/frozen.ts';
 import type { CheckResult, StopGateInput } from './stop-checks/gate-input.ts';
-import { checkHost } from './stop-checks/host.ts';
+import { checkBoot, checkHost } from './stop-checks/host.ts';
 import { checkHalfUpgraded, checkInstances } from './stop-checks/instances.ts';
 import { checkOperations } from './stop-checks/operations.ts';
 import { checkOvn } from './stop-checks/ovn.ts';
@@ -18,9 +19,11 @@ export function assessStop(context: DiagnosisContext, input: StopGateInput): Sto
     input.scope === 'host'
       ? [
           checkInstances(context, input),
+          checkFrozen(input),
           checkCeph(input),
           checkOvn(input),
           checkHost(context, input),
+          checkBoot(context, input.member),
           checkZfsAtBoot(context, input.member),
         ]
       : [];
@@ -45,8 +48,12 @@ const BLOCKER_CHECKS: Record<Exclude<StopBlocker, { instances: unknown } | { kin
   'only-voter': 'quorum',
   operations: 'operations',
   'disabled-at-boot': 'host',
+  'packages-unfinished': 'host',
+  'initrd-missing': 'host',
   'zfs-module-missing': 'host',
+  'zfs-tools-missing': 'host',
   'pool-failed': 'instances',
+  'no-space': 'instances',
   'target-unavailable': 'instances',
   'resources-unavailable': 'instances',
   'half-upgraded': 'instances',

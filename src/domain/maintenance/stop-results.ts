@@ -1,5 +1,7 @@
 /** The results of the stop gate: why a member may not stop, and what an evacuation would do to each instance. */
 import type { MemberName } from '../common/ids.ts';
+import type { BootDoubt } from '../diagnosis/shared/next-boot.ts';
+import type { BootHazard } from '../finding/kinds/host.ts';
 import type { InstanceRef, OvnDatabaseName, RunningOperation } from '../observation/maintenance-facts.ts';
 
 export type StopCheck = 'quorum' | 'operations' | 'instances' | 'ceph' | 'ovn' | 'host';
@@ -20,6 +22,8 @@ export type StopBlocker =
       readonly silent?: { readonly members: readonly MemberName[]; readonly pools: readonly string[] };
       /** Set if the next kernel has no ZFS module, and it is unknown whether a pool needs it. */
       readonly kernelWithoutZfs?: string;
+      /** Set if it is unknown whether the host would come back. */
+      readonly bootDoubt?: BootDoubt;
     }
   /** `offline` names the other voters that are not online with a current heartbeat. */
   | {
@@ -43,6 +47,8 @@ export type StopBlocker =
     }
   /** An evacuation would stop these ephemeral instances, which deletes them. */
   | { readonly kind: 'ephemeral'; readonly instances: readonly InstanceRef[] }
+  /** These instances are frozen, and would run again after a stop or a move. */
+  | { readonly kind: 'frozen'; readonly instances: readonly InstanceRef[] }
   /** An evacuation would crash this version of the daemon, because these instances have a disk without a pool. */
   | { readonly kind: 'evacuation-crash'; readonly instances: readonly InstanceRef[] }
   /** These instances have `cluster.evacuate=live-migrate`, which LXD cannot do for them. The evacuation would fail. */
@@ -64,10 +70,25 @@ export type StopBlocker =
   | { readonly kind: 'no-target'; readonly instances: readonly InstanceRef[] }
   /** The daemon would not start after a reboot. */
   | { readonly kind: 'disabled-at-boot' }
+  | BootHazard
   /** The host would boot this kernel, which has no ZFS module. */
   | { readonly kind: 'zfs-module-missing'; readonly kernel: string; readonly isRunning: boolean }
   /** These pools of the member have failed, so stopping or copying their instances can hang or fail. */
   | { readonly kind: 'pool-failed'; readonly pools: readonly string[] }
+  /**
+   * The volumes that `target` could receive exceed the free space of its pool. If they could not be measured,
+   * `neededBytes` is all that their pools use, or null if that is unknown too.
+   */
+  | {
+      readonly kind: 'no-space';
+      readonly pool: string;
+      readonly target: MemberName;
+      readonly neededBytes: number | null;
+      readonly freeBytes: number;
+      readonly isMeasured: boolean;
+      /** Set if the instances would return to `target`. */
+      readonly isRestore?: true;
+    }
   /** No evacuation moves or stops these instances, so they would stop with the host. */
   | { readonly kind: 'left-running'; readonly instances: readonly InstanceRef[] }
   /**

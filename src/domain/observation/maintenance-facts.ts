@@ -137,6 +137,20 @@ export type OvnDatabase =
       readonly servers: readonly { readonly id: string; readonly lastMessageMs: number | null }[];
     };
 
+/** An instance's root volume with its snapshots. `name` is that of the instance in the process table. */
+export interface VolumeSize {
+  readonly name: string;
+  /** The most that a copy takes. */
+  readonly bytes: number;
+  /** What its pool gains when it leaves. That is less if it shares blocks with an image. */
+  readonly freedBytes: number;
+}
+
+export interface PoolVolumes {
+  readonly pool: string;
+  readonly volumes: readonly VolumeSize[];
+}
+
 export interface MaintenanceFacts {
   readonly bootId: string | null;
   /** The programs that hold a blocking shutdown inhibitor lock. Absent if there are none. Untrusted member output. */
@@ -148,6 +162,10 @@ export interface MaintenanceFacts {
   /** The operations on this member, in all projects. */
   readonly operations: Reading<readonly RunningOperation[]>;
   readonly workload: Reading<Workload>;
+  /** The instances that are frozen, by a user or by an operation. The list may include those of other members. */
+  readonly frozen: Reading<readonly InstanceRef[]>;
+  /** The pools whose volumes were measured, because they may not fit elsewhere. */
+  readonly volumeSizes?: readonly PoolVolumes[];
   /** The value is null if the host runs no OSD and no monitor. */
   readonly ceph: Reading<CephFacts | null>;
   /** The list is empty if the host runs no OVN database. */

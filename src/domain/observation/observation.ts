@@ -3,6 +3,7 @@
  * parsers in `src/lxd` produce them, and `diagnose` consumes them. Times are epoch ms on Lockstep's clock unless stated
  * otherwise.
  */
+import type { Kernels, SnapZfsTools, UnfinishedPackages } from './boot-facts.ts';
 import type { ClusterName, MemberName } from '../common/ids.ts';
 import type { Member } from './cluster-config.ts';
 import type { ServiceFacts } from './service-facts.ts';
@@ -575,13 +576,6 @@ export interface ConnectivityFacts {
 export const PACKAGING_IDS = ['snap-lxd', 'deb-lxd', 'deb-incus', 'zabbly-incus'] as const;
 export type PackagingId = (typeof PACKAGING_IDS)[number];
 
-export interface InstalledKernel {
-  readonly version: string;
-  readonly installedAt: number;
-  /** Absent unless ZFS is loaded and the kernel's list of modules was read. */
-  readonly hasZfs?: boolean;
-}
-
 /** An installed Debian package. */
 export interface PackageFacts {
   /** Such as `6.0.4-2+deb13u1`. */
@@ -611,10 +605,11 @@ export interface MemberFacts extends ServiceFacts {
   /** Whether `/var/run/reboot-required` exists. Absent if it was not checked. */
   readonly isRebootRequired?: boolean;
   /** The running kernel and those in `/boot`, with times on the member's clock. Absent if either could not be read. */
-  readonly kernels?: {
-    readonly running: string;
-    readonly installed: readonly InstalledKernel[];
-  };
+  readonly kernels?: Kernels;
+  /** Absent unless the member has the snap, a kernel in `/boot`, and ZFS loaded. */
+  readonly snapZfs?: SnapZfsTools;
+  /** Absent on a host without dpkg. */
+  readonly unfinishedPackages?: UnfinishedPackages | null;
   /** The member's clock minus Lockstep's clock, corrected by half the round-trip time. */
   readonly clockOffsetMs: number | null;
   /** `not-a-snap` is an LXD or Incus of no known packaging, and `absent` a host without LXD or Incus. */

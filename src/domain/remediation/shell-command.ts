@@ -47,7 +47,10 @@ export type StorageCommand =
   | { readonly of: 'detach-volume'; readonly pool: string; readonly name: string }
   | { readonly of: 'force-restart-instance'; readonly name: string }
   /** `remove-kernel` asks for a confirmation. */
-  | { readonly of: 'build-modules' | 'remove-kernel'; readonly kernel: string };
+  | { readonly of: 'build-modules' | 'reconfigure-kernel' | 'remove-kernel'; readonly kernel: string }
+  /** These two are not for the daemon's own packages. */
+  | { readonly of: 'configure-pending' }
+  | { readonly of: 'reinstall-packages'; readonly packages: readonly string[] };
 
 export type ShellCommand =
   | StorageCommand

@@ -1,7 +1,8 @@
 /** Parses what the probe found on the member's disk: leftover files, LXD's state file, and sizes. */
-import type { DiskFacts, InstalledKernel, Leftovers, MemberFacts } from '../../domain/observation/observation.ts';
+import type { DiskFacts, Leftovers, MemberFacts } from '../../domain/observation/observation.ts';
 import { err, ok } from '../../domain/common/result.ts';
 import { MEMBER_COMMANDS } from '../member-commands.ts';
+import { type BootFacts, parseBoot } from './boot.ts';
 import { parseClusterFingerprint } from './certificates.ts';
 import { decodeText, findLineValue, parseCount, splitLines } from './bytes.ts';
 import { parseLockLine, type LockLine } from './lease.ts';
@@ -27,7 +28,7 @@ export interface FileFacts {
   /** The contents of Lockstep's lock file, or null if there is no lock file. */
   readonly marker: LockLine | null;
   readonly leftovers: Parsed<Leftovers>;
-  readonly boot: Pick<MemberFacts, 'bootId' | 'isRebootRequired' | 'kernels'>;
+  readonly boot: BootFacts;
   readonly mount: Pick<MemberFacts, 'isDiskReadOnly'>;
 }
 
@@ -59,35 +60,6 @@ function parseMissingCommands(text: string | null): readonly string[] | null {
   return MEMBER_COMMANDS.flatMap(({ name }) => (missing.has(name) ? [name] : []));
 }
 
-/** Like GRUB, it ignores the files that dpkg and administrators leave next to a kernel. */
-const KERNEL_VERSION = /^(?!.*\.(?:dpkg-\w+|old|bak|sig)$)\d+\.\d[\w.+~-]{0,80}$/;
-
-/** Only `modules.dep` proves that a kernel lacks the module, because `modules.builtin` is there before any is built. */
-function parseZfsModule(lines: readonly string[], version: string): Pick<InstalledKernel, 'hasZfs'> {
-  const [loadable, builtIn] = ['dep', 'builtin'].map((list) => {
-    const line = lines.find((one) => one.startsWith('zfs-module ') && one.includes(`/${version}/modules.${list}:`));
-    return parseCount(line?.split(':').at(-1));
-  });
-  if ((builtIn ?? 0) > 0) return { hasZfs: true };
-  return typeof loadable === 'number' ? { hasZfs: loadable > 0 } : {};
-}
-
-function parseBoot(lines: readonly string[]): FileFacts['boot'] {
-  const bootId = findLineValue(lines, 'boot-id') ?? '';
-  const rebootRequired = findLineValue(lines, 'reboot-required');
-  const running = findLineValue(lines, 'kernel-running') ?? '';
-  const installed = lines.flatMap((line) => {
-    const [, changedS, version = ''] = /^kernel (\d{1,12}) .*\/vmlinu[xz]-(.*)$/.exec(line) ?? [];
-    if (!KERNEL_VERSION.test(version)) return [];
-    return [{ version, installedAt: Number(changedS) * 1000, ...parseZfsModule(lines, version) }];
-  });
-  return {
-    ...(KERNEL_VERSION.test(running) && installed.length > 0 && { kernels: { running, installed } }),
-    ...(/^[0-9a-f-]{36}$/.test(bootId) ? { bootId } : {}),
-    ...(rebootRequired === null ? {} : { isRebootRequired: rebootRequired === 'yes' }),
-  };
-}
-
 function parseMountOptions(text: string | null): FileFacts['mount'] {
   const isDiskReadOnly = parseIsReadOnly(text ?? '');
   return isDiskReadOnly === null ? {} : { isDiskReadOnly };
@@ -109,7 +81,7 @@ export function parseFiles(parts: ProbeParts): Parsed<FileFacts> {
     clusterCertificate: parseClusterFingerprint(parts) ?? parseFingerprint(findLineValue(lines, 'certificate')),
     marker: parseLockLine(findLineValue(lines, 'marker')),
     leftovers: parseLeftovers(parts, lines),
-    boot: parseBoot(lines),
+    boot: parseBoot(parts, lines),
     mount: parseMountOptions(findLineValue(lines, 'mount-options')),
   });
 }

@@ -1,4 +1,5 @@
 /** Parses the output of the member command `maintenance-facts`. A part that is missing or malformed is an error. */
+import { toProcessName } from '../../domain/cluster/instances.ts';
 import { err, ok } from '../../domain/common/result.ts';
 import type {
   CephFacts,
@@ -12,7 +13,7 @@ import { MAINTENANCE_READ_ERRORS } from '../../text/stop-gate.ts';
 import { clipText, findLineValue, splitLines } from './bytes.ts';
 import { getPartText, type ProbeParts } from './part.ts';
 import { parseProcesses } from './processes.ts';
-import { parseRunningOperations, parseWorkload } from './workload.ts';
+import { parseRunningOperations, parseStatuses, parseWorkload } from './workload.ts';
 
 export function parseMaintenanceFacts(parts: ProbeParts): MaintenanceFacts {
   const boot = readPart(parts, 'boot');
@@ -28,6 +29,7 @@ export function parseMaintenanceFacts(parts: ProbeParts): MaintenanceFacts {
     }),
     operations: readOperations(parts),
     workload: readWorkload(parts),
+    frozen: readFrozen(parts),
     ceph: readCeph(parts),
     ovn: readOvn(parts),
   };
@@ -56,6 +58,21 @@ function readWorkload(parts: ProbeParts): MaintenanceFacts['workload'] {
     server.value,
     new Set(processes.value.instances.running.map(({ name }) => name)),
   );
+}
+
+/** The member reads the statuses again if the first reading shows a frozen instance or an error. */
+function readFrozen(parts: ProbeParts): MaintenanceFacts['frozen'] {
+  const [server, first] = [readPart(parts, 'server'), readPart(parts, 'statuses')];
+  if (!server.ok) return server;
+  if (!parts.has('statuses')) return err(MAINTENANCE_READ_ERRORS.noStatuses());
+  const last = parts.has('statuses-again') ? readPart(parts, 'statuses-again') : first;
+  if (!last.ok) return last;
+  const { statuses, isComplete } = parseStatuses(last.value);
+  if (!isComplete) return err(MAINTENANCE_READ_ERRORS.statuses());
+  const earlier = first.ok ? parseStatuses(first.value).statuses : [];
+  const wereThawed = new Set(earlier.filter(({ isFrozen }) => !isFrozen).map(toProcessName));
+  const frozen = statuses.filter((status) => status.isFrozen && !wereThawed.has(toProcessName(status)));
+  return ok(frozen.map(({ project, name }) => ({ project, name })));
 }
 
 function readCeph(parts: ProbeParts): Reading<CephFacts | null> {

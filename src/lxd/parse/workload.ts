@@ -3,6 +3,7 @@ import { isRecord, parseJson } from '../../domain/common/json.ts';
 import { err, ok } from '../../domain/common/result.ts';
 import type {
   InstanceDevice,
+  InstanceRef,
   MemberInstance,
   Reading,
   RunningOperation,
@@ -57,6 +58,31 @@ function findInstance(urls: readonly unknown[]): Pick<RunningOperation, 'instanc
   const name = /^\/1\.0\/instances\/([\w.-]{1,63})(?:[/?]|$)/.exec(url)?.[1];
   const project = /[?&]project=([\w.-]{1,63})/.exec(url)?.[1] ?? 'default';
   return name === undefined ? {} : { instance: formatInstance({ project, name }) };
+}
+
+/** LXD's status codes `Freezing` and `Frozen`. */
+const FROZEN_STATUSES: readonly unknown[] = [109, 110];
+
+interface InstanceStatus extends InstanceRef {
+  readonly isFrozen: boolean;
+}
+
+/** `isComplete` is false if the daemon has answered with an error, other than that the instance is gone. */
+export function parseStatuses(text: string): {
+  readonly statuses: readonly InstanceStatus[];
+  readonly isComplete: boolean;
+} {
+  const statuses: InstanceStatus[] = [];
+  let isComplete = true;
+  for (const fields of splitLines(text).map(parseJson)) {
+    if (!isRecord(fields)) return { statuses, isComplete: false };
+    const { name, project, status_code: status, error_code: error } = fields;
+    if (typeof name === 'string' && typeof status === 'number') {
+      const owner = typeof project === 'string' ? clipText(project) : 'default';
+      statuses.push({ project: owner, name: clipText(name), isFrozen: FROZEN_STATUSES.includes(status) });
+    } else if (error !== 404) isComplete = false;
+  }
+  return { statuses, isComplete };
 }
 
 /** A row by column name. NULL and a missing column read as an empty string. */

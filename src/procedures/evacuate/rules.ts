@@ -20,6 +20,7 @@ import {
   guardConfirmedCount,
   guardFates,
   guardOneMember,
+  guardReturnSpace,
   guardStateChange,
   isEvacuated,
   isSameInstance,
@@ -44,7 +45,7 @@ import { checkHalfUpgraded, checkMoves } from '../../domain/maintenance/stop-che
 import type { EvacuationOptions, RestoreTypes, ReturningInstance } from '../../domain/plan/operations/evacuation.ts';
 import type { InstanceRef, Workload } from '../../domain/observation/maintenance-facts.ts';
 
-const RESTORE_BLOCKERS = ['ephemeral', 'evacuation-crash', 'not-live', 'not-refreshable', 'start-protected'];
+const RESTORE_BLOCKERS = ['ephemeral', 'frozen', 'evacuation-crash', 'not-live', 'not-refreshable', 'start-protected'];
 /** A restore moves instances wherever their disks are. */
 const MOVES_ALL: EvacuationOptions = { 'move-instances': true };
 
@@ -205,6 +206,7 @@ function findRestoreBlockers(context: PlannerContext, member: MemberName): reado
   return [
     ...checkHalfUpgraded(context).map((blocker) => toStopReason(member, blocker)),
     ...(locations.length === 0 ? [] : guardTargetPools(context, member)),
+    ...guardReturnSpace(context, member),
     ...refuseIf(offline.length > 0, 'recover-first', { of: 'instances-stranded', member, locations: offline }),
     ...sources.flatMap((source) => guardInstances(context, source.member, workload.displaced)),
     ...sources.flatMap((source) => guardMoves(context, source, workload.displaced)),

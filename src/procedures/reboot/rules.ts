@@ -31,6 +31,7 @@ import {
   guardCopies,
   guardFates,
   guardOnline,
+  guardReturnSpace,
   guardStateChange,
   isEvacuated,
   losesVoteByEvacuation,
@@ -60,7 +61,8 @@ export const reboot: ProcedureRules<'reboot'> = {
     instancesStopped: countInstances(context, request),
     warnings: buildHealingWarnings(context),
   }),
-  checkGate(context, { member }, { details, options }) {
+  checkGate(context, { check, member }, { details, options }) {
+    if (check === 'ok-to-restore') return guardReturnSpace(context, member);
     const unhealthy = guardCluster(context);
     return unhealthy.length > 0 ? unhealthy : guardHost(context, member, { allowsOutage: details.hasOutage, options });
   },
@@ -254,7 +256,10 @@ function buildHostStages(
   ];
   const restoring: readonly StageDraft[] = [
     buildReconnectStage(context, host),
-    buildStateStage(context, 'restore', host),
+    {
+      ...buildStateStage(context, 'restore', host),
+      ...(options['move-instances'] && { gate: { ...gate, check: 'ok-to-restore' } }),
+    },
     { members: settleS === 0 ? [] : members, paramsFor: () => ({ kind: 'settle', run, settleS }) },
   ];
   return [

@@ -3,6 +3,7 @@ import type { MemberName } from '../../domain/common/ids.ts';
 import { risksSecondCopy } from '../../domain/finding/finding.ts';
 import { isInterrupted } from '../../domain/maintenance/instance-fate.ts';
 import { findMaintenanceFacts, isChangingState } from '../../domain/maintenance/stop-checks/gate-input.ts';
+import { checkRestoreSpace } from '../../domain/maintenance/stop-checks/space.ts';
 import type { InstanceRef, Workload } from '../../domain/observation/maintenance-facts.ts';
 import { type EvacuationOptions, findStopScope } from '../../domain/plan/operations/evacuation.ts';
 import type { OperationRequest } from '../../domain/plan/operations/requests.ts';
@@ -15,7 +16,7 @@ import { type Reason, refuseIf, refuseMembersIf } from './reasons.ts';
 import { getPlanRunId, type StageDraft } from './stage-drafts.ts';
 import { checkMember } from '../../domain/verification/member.ts';
 import type { UnmetCondition, VerificationInput } from '../../domain/verification/types.ts';
-import { assessMemberStop, isWorkInProgress } from './stop-reasons.ts';
+import { assessMemberStop, isWorkInProgress, toStopReason } from './stop-reasons.ts';
 import { parseReleaseVersion } from '../../domain/observation/release.ts';
 import { getDaemonRules } from '../../domain/observation/daemon-rules.ts';
 import { getPackaging } from '../../domain/observation/packaging.ts';
@@ -122,6 +123,11 @@ export function findWorkload({ input }: PlannerContext, member: string): Workloa
 
 export function isSameInstance(a: InstanceRef, b: InstanceRef): boolean {
   return a.project === b.project && a.name === b.name;
+}
+
+/** Refuses if the local volumes that a restore would move back do not fit on the member. */
+export function guardReturnSpace({ input, reached }: PlannerContext, member: MemberName): readonly Reason[] {
+  return checkRestoreSpace(reached, input.maintenance ?? [], member).map((blocker) => toStopReason(member, blocker));
 }
 
 /** Refuses to start a run that would interrupt more instances than its approver confirmed. */

@@ -1,5 +1,6 @@
 /** Compares the staged snap's host requirements and removed features with what the cluster has and uses. */
 import { compareVersions } from '../../domain/observation/release.ts';
+import { hasZfsTools, toZfsSeries } from '../../domain/observation/zfs-tools.ts';
 import type { IrreversibleParams, PlanWarningParams } from '../../domain/plan/plan-params.ts';
 import { groupBy } from '../shared/builds.ts';
 import { findHealingThreshold } from '../shared/healing.ts';
@@ -16,7 +17,10 @@ import { memberNames } from '../../domain/common/ids.ts';
  */
 export function guardZfs({ reached }: PlannerContext): readonly Reason[] {
   const counts = reached.flatMap((member) => requireStaged(member).zfs.pools ?? []);
-  const lacking = reached.filter((member) => !hasZfsTools(member));
+  const lacking = reached.filter((member) => {
+    const { zfs } = requireStaged(member);
+    return !hasZfsTools(zfs, zfs.module);
+  });
   if (counts.length === 0) {
     const members = memberNames(lacking.filter((member) => getZfsModuleVersion(member) !== null));
     return members.length === 0 ? [] : [{ code: 'probe-incomplete', says: { of: 'zfs-unread', members } }];
@@ -33,14 +37,9 @@ export function guardZfs({ reached }: PlannerContext): readonly Reason[] {
   }));
 }
 
-function hasZfsTools(member: ReachedMember): boolean {
-  const { tools, isExternal } = requireStaged(member).zfs;
-  return isExternal || tools.includes(getZfsModuleVersion(member) ?? '');
-}
-
 /** Returns the major and minor version of the loaded ZFS module, such as `2.1`. */
 function getZfsModuleVersion(member: ReachedMember): string | null {
-  return /^\d+\.\d+/.exec(requireStaged(member).zfs.module ?? '')?.[0] ?? null;
+  return toZfsSeries(requireStaged(member).zfs.module);
 }
 
 /** An old kernel is only a warning, because LXD documents that older kernels "should also work to some degree". */

@@ -30,7 +30,8 @@ function parseTransfers(argv: readonly string[]): readonly Transfer[] {
   if (next !== -1) return [argv.slice(0, next), argv.slice(next + 1)].flatMap(parseTransfers);
   const args = parseToolArgs(argv, VALUE_OPTIONS);
   const limitMs = Number(args.values.get('-m') ?? Number.POSITIVE_INFINITY) * 1000;
-  return [{ ...args, url: args.positional.at(-1) ?? '', limitMs }];
+  const urls = args.positional.length === 0 ? [''] : args.positional;
+  return urls.map((url) => ({ ...args, url, limitMs }));
 }
 
 export function curl(context: ToolContext, call: ToolCall): ToolReply {

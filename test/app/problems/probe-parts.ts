@@ -13,7 +13,7 @@ import { createHosts } from '../../tools/explorer/hosts.ts';
 export const EXIT_CODES = { 'is missing': null, fails: 70, 'times out': 124 };
 
 /** The member program sends these only if there is something to report, so being missing is an answer. */
-export const OPTIONAL_PARTS = ['journal', 'companions', 'patch', 'store'];
+export const OPTIONAL_PARTS = ['journal', 'companions', 'patch', 'store', 'unfinished'];
 
 /** Lists the parts that these files of the member program send under a fixed name. */
 export function listSentParts(paths: readonly string[]): readonly string[] {

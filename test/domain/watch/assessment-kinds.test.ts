@@ -93,6 +93,7 @@ describe('an incident', () => {
       'pool-degraded',
       'program-outdated',
       'reboot-due',
+      'reboot-unsafe',
       'recovery-tarball',
       'refresh-blocked-by-lxd',
       'refresh-failed',

@@ -75,7 +75,7 @@ export function buildWorkload(workload: Partial<Workload> = {}): Workload {
 export function buildMaintenance(
   overrides: Readonly<Record<string, Partial<MaintenanceFacts>>> = {},
 ): MaintenanceObservation {
-  const idle = { operations: ok([]), workload: ok(buildWorkload()), ceph: ok(null), ovn: ok([]) };
+  const idle = { operations: ok([]), workload: ok(buildWorkload()), frozen: ok([]), ceph: ok(null), ovn: ok([]) };
   return MEMBERS.map((name, index) => ({
     member: requireMemberName(name),
     facts: ok({ ...idle, bootId: `0000000${index}-0000-4000-8000-000000000000`, ...overrides[name] }),

@@ -1,6 +1,7 @@
 /** Which of a host's installed kernels it will boot next. */
 import { getMemberTime } from '../../cluster/freshness.ts';
-import type { InstalledKernel, MemberObservation } from '../../observation/observation.ts';
+import type { InstalledKernel } from '../../observation/boot-facts.ts';
+import type { MemberObservation } from '../../observation/observation.ts';
 
 function compareVersions(a: string, b: string): number {
   return a.localeCompare(b, 'en', { numeric: true });

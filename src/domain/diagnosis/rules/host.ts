@@ -1,4 +1,4 @@
-/** The rules for a host's clock, cluster address, LXCFS and due reboots. */
+/** The rules for a host's clock, cluster address, LXCFS and next boot. */
 import {
   findSilenceMs,
   getClockSpreadMs,
@@ -12,7 +12,7 @@ import { toSingleLine } from '../../common/truncate.ts';
 import { createFinding, type Finding } from '../../finding/finding.ts';
 import type { HostParams } from '../../finding/kinds/host.ts';
 import { normalizeAddress } from '../../observation/cluster-address.ts';
-import { isSupported, type LogFact } from '../../observation/observation.ts';
+import { isSupported, type LogFact, type MemberObservation } from '../../observation/observation.ts';
 import { DAY_MS } from '../../time/units.ts';
 import { getClusterView } from '../shared/cluster-view.ts';
 import type { DiagnosisContext, ReachableMember } from '../diagnosis-context.ts';
@@ -20,6 +20,7 @@ import { listFailedDials } from '../shared/dial-errors.ts';
 import { findPendingKernel } from '../facts/kernels.ts';
 import { findDaemonStartTime, findNewestLine, isRecentLine, pickNewestLine } from '../facts/log-analysis.ts';
 import { apiEvidence, hostEvidence, logEvidence, reportIfAny } from '../shared/rule-helpers.ts';
+import { assessNextBoot, isBootHazard } from '../shared/next-boot.ts';
 import { listWaitingChanges, needsReboot } from '../shared/reboot-need.ts';
 import { changeEvidence } from '../shared/snap-state.ts';
 import { acrossMembers, has, INSTALLATION, onMember, PROCESSES, type SourceTable } from '../shared/sources.ts';
@@ -159,10 +160,31 @@ export function checkLxcfs(context: DiagnosisContext): readonly Finding[] {
   });
 }
 
-/** A host that would lose its ZFS pools has a finding of its own instead. */
+export function checkNextBoot({ reached }: DiagnosisContext): readonly Finding[] {
+  return reached.flatMap((node) => {
+    const says = assessNextBoot(node.observation);
+    if (!isBootHazard(says)) return [];
+    const running = node.facts.kernels?.running;
+    return createFinding(
+      { kind: 'reboot-unsafe', members: [node.member], says },
+      {
+        severity: 'warning',
+        evidence: running === undefined ? [] : [hostEvidence(node, { shows: 'kernel', running })],
+      },
+    );
+  });
+}
+
+/** Unless apt is still at work, such a host has a finding of its own. */
+function needsWorkFirst(observation: MemberObservation): boolean {
+  const outlook = assessNextBoot(observation);
+  const isInstalling = outlook.kind === 'unknown' && outlook.doubt === 'installing';
+  return isInstalling || isBootHazard(outlook) || assessZfsAtBoot(observation).kind === 'missing';
+}
+
 export function checkRebootDue({ reached }: DiagnosisContext): readonly Finding[] {
   const affected = reached.filter(
-    ({ observation }) => needsReboot(observation) === true && assessZfsAtBoot(observation).kind !== 'missing',
+    ({ observation }) => needsReboot(observation) === true && !needsWorkFirst(observation),
   );
   const kernels = affected.flatMap(({ observation }) => findPendingKernel(observation)?.version ?? []);
   const isFlagged = affected.some(({ facts }) => facts.isRebootRequired === true);
@@ -184,4 +206,5 @@ export const HOST_SOURCES: SourceTable<HostParams> = {
   'address-missing': onMember((node) => node.facts.connectivity?.ownAddress === 'present' || hasLiveRead(node)),
   'lxcfs-dead': PROCESSES,
   'reboot-due': INSTALLATION,
+  'reboot-unsafe': onMember(has('leftovers'), ({ observation }) => assessNextBoot(observation).kind === 'safe'),
 };

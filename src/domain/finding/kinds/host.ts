@@ -1,8 +1,29 @@
-/** The kinds of findings about a host's clock, cluster address, LXCFS and due reboots. */
+/** The kinds of findings about a host's clock, cluster address, LXCFS and next boot. */
 import type { MemberName } from '../../common/ids.ts';
 import type { KindTable } from '../kind-definition.ts';
 import { DAEMON_FAULT, FAULT, RISK } from '../problem-traits.ts';
 import type { NoParams } from '../shared-params.ts';
+
+/** Why a host, or its storage, would not come back from a reboot. */
+export type BootHazard =
+  | {
+      readonly kind: 'packages-unfinished';
+      readonly packages: readonly string[];
+      /** Those of them that must be installed again. */
+      readonly halfInstalled: readonly string[];
+      /** Whether the daemon's own package is unfinished too, which a plain dpkg must not configure. */
+      readonly includesDaemon: boolean;
+    }
+  | { readonly kind: 'initrd-missing'; readonly kernel: string; readonly isRunning: boolean }
+  /** The kernel has ZFS `module`, such as `2.3`, and the snap has tools only for the versions `tools`. */
+  | {
+      readonly kind: 'zfs-tools-missing';
+      readonly kernel: string;
+      readonly isRunning: boolean;
+      readonly module: string;
+      readonly tools: readonly string[];
+      readonly supportsExternal: boolean;
+    };
 
 export interface HostParams {
   'clock-skew':
@@ -19,6 +40,7 @@ export interface HostParams {
   'lxcfs-dead': NoParams;
   /** `kernels` wait to be booted, and `isFlagged` is about `/var/run/reboot-required`. With neither, snapd is waiting. */
   'reboot-due': { readonly kernels?: readonly string[]; readonly isFlagged?: boolean };
+  'reboot-unsafe': BootHazard;
 }
 
 export const HOST_KINDS: KindTable<HostParams> = {
@@ -39,4 +61,11 @@ export const HOST_KINDS: KindTable<HostParams> = {
   },
   'lxcfs-dead': { check: null, role: 'trouble', startHazard: null, problem: DAEMON_FAULT },
   'reboot-due': { check: 'snap', role: 'advisory', startHazard: null, problem: RISK },
+  'reboot-unsafe': {
+    check: null,
+    role: 'advisory',
+    startHazard: null,
+    recoverable: false,
+    problem: { ...RISK, causedBy: null },
+  },
 };

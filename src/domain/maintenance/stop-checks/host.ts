@@ -1,6 +1,8 @@
 /** Checks that the host may reboot, and that its daemon would start again afterward. */
 import { isDisabledAtBoot } from '../../cluster/host-state.ts';
+import type { MemberName } from '../../common/ids.ts';
 import type { DiagnosisContext } from '../../diagnosis/diagnosis-context.ts';
+import { assessNextBoot } from '../../diagnosis/shared/next-boot.ts';
 import type { MemberFacts } from '../../observation/observation.ts';
 import { type CheckResult, findMaintenanceFacts, type StopGateInput } from './gate-input.ts';
 
@@ -17,6 +19,16 @@ export function checkHost({ reached }: DiagnosisContext, { maintenance, member }
     ],
     notes: snaps.length === 0 ? [] : [{ kind: 'companions-not-held', snaps }],
   };
+}
+
+export function checkBoot({ reached }: DiagnosisContext, member: MemberName): CheckResult {
+  const own = reached.find((node) => node.member === member);
+  // Other checks report a member that does not answer.
+  if (own === undefined) return {};
+  const outlook = assessNextBoot(own.observation);
+  if (outlook.kind === 'safe') return {};
+  if (outlook.kind !== 'unknown') return { blockers: [outlook] };
+  return { blockers: [{ kind: 'unknown', check: 'host', text: null, bootDoubt: outlook.doubt }] };
 }
 
 function listUnheldCompanions(members: readonly { readonly facts: MemberFacts }[]): readonly string[] {

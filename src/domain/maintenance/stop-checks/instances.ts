@@ -21,6 +21,7 @@ import {
   predictFate,
 } from '../instance-fate.ts';
 import type { Fate, StopBlocker, StopScope } from '../stop-results.ts';
+import { checkEvacuationSpace } from './space.ts';
 import { checkOwnPools, checkSilentPools, noteUnmeasuredPools } from './storage.ts';
 import { type CheckResult, isChangingState, readOwn, type StopGateInput } from './gate-input.ts';
 import {
@@ -71,6 +72,12 @@ export function checkInstances(context: DiagnosisContext, input: StopGateInput):
       ...checkEachInstance(instances, evacuation, isEvacuated),
       ...checkMoves(moved, evacuation),
       ...checkTargets(context, evacuation, moved),
+      ...checkEvacuationSpace(
+        context.reached,
+        input.maintenance,
+        { source: own.member, instances: moved },
+        listArrivals,
+      ),
       ...checkTargetLinks(context, own, listPossibleTargets(evacuation, moved)),
     ],
     notes: [...noteUncheckedTargets(context, evacuation, moved), ...noteUnmeasuredPools(context, listArrivals)],

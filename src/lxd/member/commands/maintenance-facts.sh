@@ -15,8 +15,7 @@ define_maintenance_facts() {
 run_maintenance_facts() {
   create_parts_dir
   record_probe_start
-  collect_workload &
-  collect_processes &
+  { (collect_processes); collect_workload; } &
   collect_ceph &
   collect_ovn nb &
   collect_ovn sb &

@@ -1,5 +1,6 @@
 # What is on the member's disk: leftover files, LXD's state file, certificates, the lock file, sizes and missing
 # commands. Shell builtins are used where possible, to avoid starting processes.
+. probe/boot.sh
 . probe/frame.sh
 . probe/database-files.sh
 . probe/mounts.sh
@@ -11,6 +12,7 @@ sha256sum sleep stat sync tail timeout tr uname wc sh grep awk journalctl system
 collect_files() {
   print_file_facts >"$parts_dir/files" 2>/dev/null
   add_part files 0
+  collect_unfinished_packages
   collect_certificate "$DATA_DIR" cluster.crt
   collect_certificate "$DATA_DIR" server.crt
   if [ -e "$LOCKSTEP_DIR/new-cluster.crt" ] || [ -e "$LOCKSTEP_DIR/new-cluster.key" ]; then
@@ -82,22 +84,6 @@ print_file_facts() {
   print_lock_fact
   print_installation_facts
   print_missing_commands
-}
-
-# dpkg keeps a file's modification time, so only the change time shows when a kernel was installed.
-print_kernel_facts() {
-  printf 'kernel-running '
-  first_line "$PROC/sys/kernel/osrelease"
-  echo
-  set -- "$ROOT"/boot/vmlinu[xz]-*
-  [ ! -e "$1" ] || stat -c 'kernel %Z %n' "$@"
-  [ ! -d "$ROOT/sys/module/zfs" ] || print_zfs_modules
-}
-
-# Prints `zfs-module FILE:COUNT` for each kernel's lists of modules, with the number of lines that name ZFS's.
-print_zfs_modules() {
-  grep -sHc '/zfs[.]ko' "$ROOT"/lib/modules/*/modules.dep "$ROOT"/lib/modules/*/modules.builtin |
-    while IFS= read -r line; do printf 'zfs-module %s\n' "$line"; done
 }
 
 # collect_certificate DIRECTORY NAME: adds the first certificate in that PEM file, as Base64. Anything else in the

@@ -5,6 +5,7 @@
 . probe/frame.sh
 . probe/load.sh
 . probe/queries.sh
+. probe/statuses.sh
 
 collect_workload() {
   if ! read_server_name 2>"$parts_dir/server.err"; then
@@ -13,7 +14,7 @@ collect_workload() {
   fi
   printf '%s' "$server_name" >"$parts_dir/server"
   add_part server 0
-  collect_running_operations &
+  collect_activity &
   if has_api_extension "$server_info" cluster_links; then
     { request_lxd /1.0/cluster/links 2>/dev/null | select_json 'metadata/*' >"$parts_dir/links"; add_part links $?; } &
   fi
@@ -55,6 +56,14 @@ confirm_readiness() {
     *) echo 'the daemon did not answer' ;;
   esac
   return 1
+}
+
+# A snapshot or a copy freezes an instance for a moment. If both readings show that, the operation is among
+# those that were listed between them.
+collect_activity() {
+  collect_statuses statuses
+  collect_running_operations
+  ! has_unsettled_status || collect_statuses statuses-again
 }
 
 # The part `operations` gets one JSON object per line.

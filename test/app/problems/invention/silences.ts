@@ -66,6 +66,7 @@ const HOST_PARTS = new Map([
     installed: '1700000000',
     'no-lxcfs': '',
     staged: `revision=1\nbytes=1\nsha256=${'0'.repeat(64)}`,
+    unfinished: '',
     uptime: '5000.00 1.00',
     versions: '',
   }),

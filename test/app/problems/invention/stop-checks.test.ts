@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { ok } from '../../../../src/domain/common/result.ts';
 import { parseMaintenanceFacts } from '../../../../src/lxd/parse/maintenance.ts';
 import type { ProbeParts } from '../../../../src/lxd/parse/part.ts';
-import { readWorkloadResponse } from '../../../simulator/model-readers.ts';
+import { measureVolumes, readWorkloadResponse } from '../../../simulator/model-readers.ts';
 import { createHosts } from '../../../tools/explorer/hosts.ts';
 import { listSentParts } from '../probe-parts.ts';
 import { conclude } from './conclusions.ts';
@@ -22,6 +22,7 @@ function buildParts(member: string): ProbeParts {
       server: member,
       boot: 'boot-id 0f8fad5b-d9cb-469f-a165-70867728950e',
       operations: '',
+      statuses: '',
       workload: readWorkloadResponse(HOSTS.world, HOSTS.member(member)),
       links: '',
       inhibitors: '',
@@ -57,7 +58,8 @@ const BLOCKERS = {
 function read(ofM1: ProbeParts, scope: readonly string[] = [], broken?: Break) {
   const maintenance = [...PARTS].map(([member, healthy]) => {
     const parts = member === 'm1' ? new Map([...healthy, ...ofM1]) : healthy;
-    return { member, facts: ok(parseMaintenanceFacts(scope.includes(member) ? breakPart(parts, broken) : parts)) };
+    const facts = parseMaintenanceFacts(scope.includes(member) ? breakPart(parts, broken) : parts);
+    return { member, facts: ok({ ...facts, volumeSizes: measureVolumes(HOSTS.member(member)) }) };
   });
   return conclude({ ...SCENE, maintenance, scope, lost: broken?.part });
 }

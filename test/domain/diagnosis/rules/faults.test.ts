@@ -524,7 +524,7 @@ testFaults("pools, networks and LXD's warnings", [
     'a logged pool',
     onM2({ facts: { log: lxdLog([40, 'error', POOL_ERROR]) } }),
     ['warning pool-unavailable m2'],
-    /tank is unavailable.*install ZFS's tools/s,
+    /tank is unavailable.*only when it starts.*Boot the previous kernel, or upgrade LXD/s,
   ],
   ['a logged pool that LXD no longer retries', onM2({ facts: { log: lxdLog([900, 'error', POOL_ERROR]) } }), HEALTHY],
   [
