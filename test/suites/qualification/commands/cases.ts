@@ -1,4 +1,5 @@
 /** Says for every printed command where it is run on real members, or why it cannot be. */
+import { BOOT_CASES } from './boot-cases.ts';
 import { DAEMON_CASES } from './daemon-cases.ts';
 import { HOST_CASES } from './host-cases.ts';
 import { MEMBERSHIP_CASES } from './membership-cases.ts';
@@ -9,6 +10,7 @@ import { type CommandPackaging, isPrinted, PACKAGINGS } from './variants.ts';
 
 export const CASES: readonly CommandCase[] = [
   ...HOST_CASES,
+  ...BOOT_CASES,
   ...DAEMON_CASES,
   ...UNIT_CASES,
   ...PACKAGE_CASES,

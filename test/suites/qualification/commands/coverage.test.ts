@@ -50,10 +50,10 @@ test('the numbers of commands', () => {
     ...rows,
   ]).toMatchInlineSnapshot(`
     [
-      "86 commands with 123 lines",
-      "snap: 117 printed, 84 run, 33 cannot run",
-      "incus: 96 printed, 94 run, 2 cannot run",
-      "lxd: 97 printed, 88 run, 9 cannot run",
+      "89 commands with 126 lines",
+      "snap: 120 printed, 87 run, 33 cannot run",
+      "incus: 99 printed, 97 run, 2 cannot run",
+      "lxd: 100 printed, 91 run, 9 cannot run",
     ]
   `);
 });
