@@ -300,6 +300,13 @@ const run = z.strictObject({
     .describe(
       'What the members showed when the run paused or ended. stopped have no process on any member that was read, and unread are the other members.',
     ),
+  upgrade: z
+    .strictObject({
+      downtimeMs: count.nullable().describe('How long no member served the API.'),
+      waitMs: count.nullable().describe('How long upgraded members waited for the others, including the downtime.'),
+    })
+    .optional()
+    .describe('Present only for an upgrade. A time is null if there was no such phase, or if it was not measured.'),
   backups: z
     .array(
       z.strictObject({

@@ -102,6 +102,8 @@ export interface UpgradeCardContext {
   readonly sessions: readonly ClientSession[];
   /** The downtime of the last comparable upgrade of this cluster, in ms; null where there was none. */
   readonly lastGapMs: number | null;
+  /** How long upgraded members waited for the others in such an upgrade, in ms. */
+  readonly lastWaitMs?: number | null;
   /** The cluster that this scheduled upgrade follows. */
   readonly after?: string;
   /** Sentences about the same release on other clusters. */

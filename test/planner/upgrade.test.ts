@@ -16,7 +16,14 @@ import { NO_DATABASE } from '../support/decisions/fault-table.ts';
 import { withTestedLinks } from '../support/observation/links.ts';
 import { buildRaft } from '../support/observation/maintenance.ts';
 import { stagedMemberSpec } from '../support/observation/staged.ts';
-import { expectedDowntime, measuredDowntime, predictDowntime } from '../../src/domain/run/downtime.ts';
+import {
+  countWaitingBatches,
+  expectedDowntime,
+  measuredDowntime,
+  measuredWait,
+  predictDowntime,
+  predictWait,
+} from '../../src/domain/run/downtime.ts';
 import { STEP_TYPES } from '../../src/lxd/steps.ts';
 import { failedStart, journal } from '../support/observation/member-logs.ts';
 
@@ -343,6 +350,37 @@ describe('downtime', () => {
     const full = buildPlan('5.21.3', '5.21.4');
     expect(measuredDowntime(buildRun(full, { lastInstall: {} }))).toBeNull();
     expect(measuredDowntime(buildRun(full, { waitFrom: 130_000, waited: 'no' }))).toBeNull();
+  });
+
+  test('is part of the wait, which begins when the first member stops', () => {
+    const run = buildRun(buildPlan('5.21.3', '5.21.4'));
+    const withCanary = (values) => ({
+      ...run,
+      steps: run.steps.with(0, step('4-install-staged', 'm1', 0, 8_000, values)),
+    });
+    expect(countWaitingBatches(run.plan)).toBe(3);
+    expect(measuredWait(withCanary({ 'stopped-ms-ago': '7000' }))).toBe(48_000);
+    expect(measuredWait(withCanary({ served: 'no' }))).toBe(41_000);
+    expect(measuredWait(withCanary({}))).toBeNull();
+  });
+
+  test('has no measured wait if all members change at once, if one was already waiting, or in a plan of 0.1', () => {
+    const full = buildPlan('5.21.3', '5.21.4');
+    const partial = buildPlan('5.21.3', '5.21.4', { m1: { build: '5.21.4', daemon: 'waiting' } });
+    const plans = [buildPlan('5.21.4', '5.21.2'), partial, { ...full, outage: 'The API is down.' }];
+    expect(plans.map(countWaitingBatches)).toEqual([0, 2, 0]);
+    expect(plans.map((one) => measuredWait(buildRun(one)))).toEqual([null, null, null]);
+  });
+
+  test('the wait is not predicted from a run that was paused between two batches', () => {
+    const full = buildPlan('5.21.3', '5.21.4');
+    const run = buildRun(full);
+    const paused = {
+      ...run,
+      steps: run.steps.with(0, step('4-install-staged', 'm1', -100_000, -92_000, { served: 'no' })),
+    };
+    expect(measuredWait(paused)).toBe(141_000);
+    expect([predictWait(full, [paused, run]), predictWait(full, [paused])]).toEqual([41_000, null]);
   });
 
   test('is predicted only for full upgrades without a patch, and only from earlier runs of that kind', () => {

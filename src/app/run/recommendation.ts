@@ -32,6 +32,7 @@ const RECOMMENDATION = z.object({
     .object({
       sessions: z.array(SESSION),
       lastGapMs: z.number().nullable(),
+      lastWaitMs: z.number().nullable().exactOptional(),
       after: z.string().exactOptional(),
       warnings: z.array(z.string()).exactOptional(),
     })

@@ -16,7 +16,7 @@ import type { Refusal, RefusalReason } from '../../domain/remediation/refusal.ts
 import type { ProbeResult } from '../../planner/inconclusive.ts';
 import { planRecovery } from '../../planner/index.ts';
 import { markRepair } from '../../planner/repair.ts';
-import { predictDowntime } from '../../domain/run/downtime.ts';
+import { predictDowntime, predictWait } from '../../domain/run/downtime.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { withoutMembers, withoutStaleEntries } from '../../procedures/shared/stale-entries.ts';
 import { STEP_TYPES } from '../../lxd/steps.ts';
@@ -352,7 +352,12 @@ async function stageAndPlan(
     compiled: compilePlan(rollout.plan),
     reason,
     incident: null,
-    upgrade: { sessions, lastGapMs: predictDowntime(plan, earlier), ...rollout.card },
+    upgrade: {
+      sessions,
+      lastGapMs: predictDowntime(plan, earlier),
+      lastWaitMs: predictWait(plan, earlier),
+      ...rollout.card,
+    },
     refusalTitle: formatRefusalTitle(cluster, direction),
   });
 }

@@ -21,7 +21,6 @@ import {
 import { isDaemonBack, listStageRecords, getWorstStepState } from '../../domain/run/steps.ts';
 import {
   formatRunHeadline,
-  formatMeasuredDowntime,
   formatStageMembers,
   formatRunDecision,
   formatRunDuration,
@@ -29,6 +28,8 @@ import {
   formatRunsTitle,
   RUN_CARD,
 } from '../../messages/cards/run.ts';
+import { formatMeasuredDowntime } from '../../messages/runs/downtime.ts';
+import { measuredDowntime, measuredWait } from '../../domain/run/downtime.ts';
 import { buildReplanCommand, formatRunState, STEP_LABELS, formatStrategySummary } from '../../messages/cards/values.ts';
 import { isoTime, clockTime, formatDuration, formatElapsed } from '../../text/time.ts';
 import { listTruncated, quoteOutput, splitSentences } from '../../text/grammar.ts';
@@ -71,6 +72,7 @@ export function runData(run: Run): RunData {
     startsAt: run.plan.startsAt === undefined ? null : isoTime(run.plan.startsAt),
     steps: run.steps.map(({ id, member, state }) => ({ id, member, state })),
     instances: found ? { differing: found.differing, stopped: found.stopped, unread: found.unread } : null,
+    ...(run.strategy === 'upgrade' && { upgrade: { downtimeMs: measuredDowntime(run), waitMs: measuredWait(run) } }),
   };
 }
 

@@ -1,7 +1,9 @@
 /**
- * Measures the downtime of an upgrade, from when the last online LXD stopped until any member first responded. Members
- * report both events relative to the end of their step, so their clocks need not be synchronized.
+ * Measures what users notice of an upgrade. The downtime lasts from when the last online LXD stopped until any member
+ * first responded. The wait of the upgraded members begins earlier, when the first LXD stopped, and ends with the
+ * downtime. Members report these events relative to the end of their step, so their clocks need not be synchronized.
  */
+import { getPackaging } from '../observation/packaging.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { DowntimeCause } from '../plan/plan-params.ts';
 import type { Run, StepRecord } from './run.ts';
@@ -12,19 +14,43 @@ import type { Run, StepRecord } from './run.ts';
  */
 const MAX_WAIT_GAP_MS = 3_000;
 
+/** A longer time between two steps is taken for a pause, which says nothing about the next upgrade. */
+const MAX_STEP_GAP_MS = 60_000;
+
+type MeasuredRun = Pick<Run, 'plan' | 'steps'>;
+
 /** Returns the downtime in ms, or null if it was not fully measured. */
-export function measuredDowntime({ plan, steps }: Pick<Run, 'plan' | 'steps'>): number | null {
+export function measuredDowntime(run: MeasuredRun): number | null {
+  const outage = findOutage(run);
+  return outage === null ? null : outage.answered - outage.stopped;
+}
+
+/**
+ * Returns how long upgraded members waited for the others, in ms. Null if none waited, if it was not fully measured, or
+ * if one was already waiting before the run.
+ */
+export function measuredWait(run: MeasuredRun): number | null {
+  if (expectedDowntime(run.plan) !== 'restart' || countWaitingBatches(run.plan) === 0) return null;
+  // A member that was not online begins to wait with its new LXD.
+  const stops = run.steps
+    .filter(isInstall)
+    .map((step) =>
+      getReportedValue(step, 'served') === 'no' ? (step.endedAt ?? Number.NaN) : getEventTime(step, 'stopped-ms-ago'),
+    );
+  const outage = findOutage(run);
+  return outage === null ? null : outage.answered - Math.min(...stops);
+}
+
+function findOutage({ plan, steps }: MeasuredRun): { readonly stopped: number; readonly answered: number } | null {
   if ((expectedDowntime(plan) ?? 'none') === 'none') return null;
-  const installs = steps.filter(
-    (step) => step.id.endsWith('-install-staged') && getReportedValue(step, 'served') !== 'no',
-  );
+  const installs = steps.filter((step) => isInstall(step) && getReportedValue(step, 'served') !== 'no');
   const waits = steps.filter(({ id }) => id.endsWith('-await-ready'));
   const stopped = Math.max(...installs.map((step) => getEventTime(step, 'stopped-ms-ago')));
   const answering = installs.filter((step) => getEventTime(step, 'answered-ms-ago') > stopped);
   if (answering.length === 0 && !waits.every((wait) => isExact(wait, steps))) return null;
   const times = [...answering, ...waits].map((step) => getEventTime(step, 'answered-ms-ago'));
   const answered = Math.min(...times.filter((time) => !Number.isNaN(time)));
-  return Number.isFinite(answered - stopped) && answered > stopped ? answered - stopped : null;
+  return Number.isFinite(answered - stopped) && answered > stopped ? { stopped, answered } : null;
 }
 
 /**
@@ -35,17 +61,56 @@ export function expectedDowntime({ outage }: Pick<Plan, 'outage'>): DowntimeCaus
 }
 
 /**
- * Returns the downtime of the newest comparable run. Two runs are comparable if both restart all members without a
- * patch file, and both or neither upgrade the schema.
+ * Returns the number of batches that are installed while an upgraded member does not serve, or 0 if no member waits for
+ * another. Members wait if their schema or, depending on the packaging, their API extension count differs.
  */
+export function countWaitingBatches(plan: Plan): number {
+  const { outage, upgrade } = plan;
+  if (typeof outage === 'string' || outage.code !== 'upgraded' || upgrade === undefined) return 0;
+  const isCountChanged = upgrade.extensions.before !== upgrade.extensions.after;
+  const isSkewed = raisesSchema(plan) || (isCountChanged && getPackaging(plan).comparesExtensionCount);
+  const doMembersWait = outage.downtime === 'partial' || (outage.downtime === 'restart' && isSkewed);
+  const batches = outage.order?.length ?? 0;
+  return doMembersWait && batches > 1 ? batches : 0;
+}
+
+/** Returns the downtime of the newest comparable run. */
 export function predictDowntime(plan: Plan, newestFirst: readonly Run[]): number | null {
-  const comparable = newestFirst.filter(
+  return (
+    listComparableRuns(plan, newestFirst)
+      .map(measuredDowntime)
+      .find((ms) => ms !== null) ?? null
+  );
+}
+
+/** Returns the wait of the newest comparable run that had as many batches and no pause between them. */
+export function predictWait(plan: Plan, newestFirst: readonly Run[]): number | null {
+  const comparable = listComparableRuns(plan, newestFirst).filter(
+    (run) => countWaitingBatches(run.plan) === countWaitingBatches(plan) && !hasPausedBetweenBatches(run),
+  );
+  return comparable.map(measuredWait).find((ms) => ms !== null) ?? null;
+}
+
+/** Two runs are comparable if both restart all members without a patch file, and both or neither upgrade the schema. */
+function listComparableRuns(plan: Plan, runs: readonly Run[]): readonly Run[] {
+  return runs.filter(
     (run) =>
       run.state === 'succeeded' &&
       [plan, run.plan].every((one) => expectedDowntime(one) === 'restart') &&
       raisesSchema(run.plan) === raisesSchema(plan),
   );
-  return comparable.map(measuredDowntime).find((ms) => ms !== null) ?? null;
+}
+
+function hasPausedBetweenBatches({ steps }: Run): boolean {
+  const starts = steps.filter(isInstall).map(({ startedAt }) => startedAt ?? 0);
+  const [first, last] = [Math.min(...starts), Math.max(...starts)];
+  return steps
+    .filter(({ startedAt }) => startedAt !== null && startedAt > first && startedAt <= last)
+    .some((step) => computeGapBefore(step, steps) > MAX_STEP_GAP_MS);
+}
+
+function isInstall({ id }: StepRecord): boolean {
+  return id.endsWith('-install-staged');
 }
 
 function raisesSchema({ upgrade }: Plan): boolean {
@@ -53,10 +118,14 @@ function raisesSchema({ upgrade }: Plan): boolean {
 }
 
 function isExact(wait: StepRecord, steps: readonly StepRecord[]): boolean {
-  if (getReportedValue(wait, 'waited') === 'yes') return true;
-  const began = wait.startedAt ?? Infinity;
-  const before = steps.filter(({ id, endedAt }) => id !== wait.id && endedAt !== null && endedAt <= began);
-  return began - Math.max(...before.map(({ endedAt }) => endedAt ?? 0)) <= MAX_WAIT_GAP_MS;
+  return getReportedValue(wait, 'waited') === 'yes' || computeGapBefore(wait, steps) <= MAX_WAIT_GAP_MS;
+}
+
+/** Returns the time from the end of the previous stage to the start of the step, in ms. */
+function computeGapBefore(step: StepRecord, steps: readonly StepRecord[]): number {
+  const began = step.startedAt ?? Infinity;
+  const before = steps.filter(({ id, endedAt }) => id !== step.id && endedAt !== null && endedAt <= began);
+  return began - Math.max(...before.map(({ endedAt }) => endedAt ?? 0));
 }
 
 /** Returns the time of an event that the step reported, on Lockstep's clock, or NaN if the step did not report it. */

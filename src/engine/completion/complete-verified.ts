@@ -11,6 +11,7 @@ import type { Run } from '../../domain/run/run.ts';
 import { reportInstanceChanges } from '../../domain/verification/instance-changes.ts';
 import { STEP_TYPES } from '../../lxd/steps.ts';
 import { formatFindingName } from '../../advice/finding-advice.ts';
+import { formatMeasuredDowntime } from '../../messages/runs/downtime.ts';
 import { formatMitigationReason } from '../../messages/runs/verification.ts';
 import type { RolledBackRun } from '../../ports/store.ts';
 import { loadInstanceEvidence } from '../admission/start-record.ts';
@@ -53,6 +54,7 @@ export async function completeVerifiedRun(context: RunContext, { run, snapshot }
   const summary = [
     ...buildVerifiedSummary(context, { ...run, explanation: instances }, holdsRefreshes),
     ...instances,
+    ...reportDowntime(run),
     ...reportHealing(run.plan),
     ...changes,
     ...remaining,
@@ -95,6 +97,11 @@ function buildVerifiedSummary({ cluster }: RunContext, run: Run, holdsRefreshes:
   const without = givenUp?.member ?? null;
   const summary: RunEvent = { code: 'verified', ready, all: cluster.members.length, without, holdsRefreshes };
   return givenUp === undefined ? [summary] : [summary, { code: 'text', text: formatExcludedFollowUp(givenUp) }];
+}
+
+function reportDowntime(run: Run): readonly RunEvent[] {
+  const text = formatMeasuredDowntime(run);
+  return text === null ? [] : [{ code: 'text', text }];
 }
 
 function reportHealing(plan: Plan): readonly RunEvent[] {

@@ -3,9 +3,8 @@ import { toDisplayName } from '../../domain/common/person.ts';
 import { assertNever } from '../../domain/common/assert-never.ts';
 import type { MemberName } from '../../domain/common/ids.ts';
 import { type Plan, readProcedure } from '../../domain/plan/plan.ts';
-import { measuredDowntime } from '../../domain/run/downtime.ts';
 import { findInstanceOutcome } from '../../domain/run/instance-outcome.ts';
-import { findStartBlock, isEnded, type Run, type StepRecord, type StepState } from '../../domain/run/run.ts';
+import { findStartBlock, type Run, type StepRecord, type StepState } from '../../domain/run/run.ts';
 import {
   getCurrentStageIndex,
   isDaemonBack,
@@ -15,7 +14,7 @@ import {
 import { lowercaseFirst, listAll } from '../../text/grammar.ts';
 import { formatStageTitle } from '../plans/stages.ts';
 import { findPauseCause, formatPaused, formatStaleCause, listPauseEvents } from '../runs/stop-cause.ts';
-import { clockTime, formatDuration, formatDowntime } from '../../text/time.ts';
+import { clockTime, formatDuration } from '../../text/time.ts';
 import { formatApprovalHeadline } from './plan.ts';
 import { formatPlanLabel, formatRunAction, runNoun } from './values.ts';
 import { isOperation } from '../../domain/common/operation-names.ts';
@@ -100,12 +99,6 @@ function formatProgress(run: Run, form: 'with-title' | 'number-only'): string {
   const position = `step ${at + 1} of ${stages.length}`;
   const title = lowercaseFirst(formatStageTitle(run.plan, stage, pkg));
   return form === 'with-title' && title !== formatRunAction(run, 'base') ? `${position}: ${title}` : position;
-}
-
-/** Formats the measured API downtime of a finished upgrade. Returns null if it was not measured. */
-export function formatMeasuredDowntime(run: Run): string | null {
-  const ms = isEnded(run.state) ? measuredDowntime(run) : null;
-  return ms === null ? null : `API downtime: ${formatDowntime(ms)}.`;
 }
 
 /**

@@ -2,6 +2,7 @@
  * Words a timeline entry as one line, such as "Ada asked to start LXD on m1". The thread, `timeline` and the report all
  * use these lines. The exports have the stored text, with digests and full identities.
  */
+import { formatMeasuredDowntime } from '../runs/downtime.ts';
 import { formatInstanceOutcome } from '../runs/verification.ts';
 import { formatInstanceFate } from '../impact.ts';
 import { toDisplayName } from '../../domain/common/person.ts';
@@ -121,6 +122,7 @@ const RUN_LINES: { readonly [C in RunEvent['code']]?: LineFormatter<C> } = {
           : `${what} ${as === 'succeeded' ? as : 'was marked as complete'} after ${took}`,
       ),
       formatReturn(run),
+      run === undefined ? null : formatMeasuredDowntime(run),
       run === undefined ? null : formatInstanceFate(run),
       ...details.flatMap((one) => (one.code === 'instances' ? formatInstanceOutcome(one) : [])),
       open === undefined || open.isHealthy === true ? null : 'The cluster is not healthy yet',

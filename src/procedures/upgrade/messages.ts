@@ -14,7 +14,7 @@ import type { IrreversibleParams, PlanWarningParams } from '../../domain/plan/pl
 import type { ClientSession } from '../../domain/observation/snap-updates.ts';
 import type { UpgradeFacts } from '../../domain/plan/effects.ts';
 import { findPreviousRevision, isDowngrade, type Plan } from '../../domain/plan/plan.ts';
-import { expectedDowntime } from '../../domain/run/downtime.ts';
+import { countWaitingBatches, expectedDowntime } from '../../domain/run/downtime.ts';
 import { groupBy } from '../shared/builds.ts';
 import {
   formatStoredEffects,
@@ -36,7 +36,7 @@ export const UPGRADE_MESSAGES: ProcedureMessages<'upgrade'> = {
   noun: (_operation, _pkg, plan) => getDirection(plan),
   action: (_operation, _pkg, plan) => ({ verb: getDirection(plan), object: `the cluster to ${formatTarget(plan)}` }),
   success: (_, plan) => `${getDirection(plan)}d to ${formatTarget(plan)}`,
-  describe(plan, _, { sessions, lastGapMs } = { sessions: [], lastGapMs: null }) {
+  describe(plan, _, { sessions, lastGapMs, lastWaitMs = null } = { sessions: [], lastGapMs: null }) {
     const pkg = getPackaging(plan);
     const upgrade = requireUpgrade(plan);
     const irreversible = plan.irreversible.flatMap((one) =>
@@ -51,7 +51,7 @@ export const UPGRADE_MESSAGES: ProcedureMessages<'upgrade'> = {
       channel: formatChannelSettings(upgrade),
       irreversible: irreversible.join('; '),
       warnings: [warnings.join('; ')],
-      downtime: formatUpgradeDowntime(plan, lastGapMs),
+      downtime: joinSentences(formatUpgradeDowntime(plan, lastGapMs), formatUpgradeWait(plan, lastWaitMs)),
       instances: joinSentences(formatInstanceImpact(plan, pkg), pkg.hasSnapd ? null : INSTALLATION_WINDOW),
       sessions: formatSessions(sessions),
       rollback: formatUpgradeRollback(plan),
@@ -105,6 +105,14 @@ function formatUpgradeDowntime(plan: Plan, lastMs: number | null): string {
   if (expected === 'down') return 'No additional downtime.';
   if (expected === 'patch') return `API unavailable for ${PATCHED_DOWNTIME}.`;
   return `API unavailable for ${lastMs === null ? USUAL_DOWNTIME : `about ${formatDowntime(lastMs)}, based on the last comparable upgrade`}.`;
+}
+
+/** Without a comparable upgrade, the estimate is a minute for each batch. */
+function formatUpgradeWait(plan: Plan, lastMs: number | null): string | null {
+  const batches = countWaitingBatches(plan);
+  if (batches === 0) return null;
+  const estimate = lastMs === null ? `up to ${batches} min` : `about ${formatDowntime(lastMs)}`;
+  return `Upgraded members wait ${estimate} for the rest, serving no requests.`;
 }
 
 /**
@@ -195,7 +203,7 @@ function formatUpgradeRollback(plan: Plan): string {
   const { schema, packages } = requireUpgrade(plan);
   if (packages !== undefined && findPreviousRevision(plan) === null) return NO_PREVIOUS_PACKAGE;
   if (schema.after > schema.before) return 'Possible only until the last member is upgraded.';
-  return packages === undefined ? 'Each member keeps the previous snap.' : 'apt still offers the previous version.';
+  return packages === undefined ? 'Members keep the previous snap.' : 'apt still offers the previous version.';
 }
 
 /** Updates of a package often differ only after the hyphen. */
