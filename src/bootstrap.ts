@@ -79,6 +79,8 @@ export interface Lockstep {
   reconcile(): Promise<readonly Run[]>;
   /** Cancels the scheduled runs that cannot start under a reloaded configuration, and returns them. */
   reviewScheduled(): Promise<readonly Run[]>;
+  /** Tries again to stop the timers of paused and aborted upgrades on members that did not respond. */
+  stopRemainingTimers(): Promise<void>;
   /**
    * Fires when a run's worker has failed and the failure could not be recorded. Only a new process can recover that
    * run.
@@ -240,10 +242,12 @@ function assemble({ deps, store, runner, stager, outbox, transport, timers, orph
       cleanup = cleanUpStagedFiles(deps).catch((cause: unknown) => {
         deps.log.error('staged file cleanup failed', {}, cause);
       });
+      runner.stopRemainingTimers().catch((cause: unknown) => deps.log.error('failed to stop timers', {}, cause));
       const head = store.checkHead();
       return runner.reconcile(head.ok ? null : { code: 'earlier-copy', problem: head.problem.text });
     },
     reviewScheduled: () => runner.reviewScheduled(),
+    stopRemainingTimers: () => runner.stopRemainingTimers(),
     runsIdle: () => runner.idle(),
     outboxIdle: (platform) => outbox.idle(platform),
     stop() {

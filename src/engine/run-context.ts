@@ -27,4 +27,6 @@ interface Lease {
    * until this time.
    */
   lastUntil: number;
+  /** When this worker last started the timers of an upgrade on the members, or 0. */
+  timersStartedAt: number;
 }

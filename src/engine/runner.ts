@@ -11,18 +11,22 @@ import { isEnded, type Run } from '../domain/run/run.ts';
 import { formatDatabaseRecovered, formatDatabaseBlocked } from '../messages/runs/database-writes.ts';
 import { awaitStart, isStartInFuture, reviewScheduled, isWaitingForUpgrade } from './admission/scheduled-start.ts';
 import { releaseMembers } from './completion/clean-up.ts';
+import { listRunningTimers, stopRemainingTimers } from './completion/remaining-timers.ts';
 import type { RunnerDeps } from './deps.ts';
 import { recoverApprovedRun, recoverRunningRun, type CrashRecoveryOptions } from './interruption/crash-recovery.ts';
 import { applyOperatorDecision } from './interruption/resume.ts';
 import { handleWorkerFailure } from './interruption/worker-failure.ts';
 import { createJournal } from './journal.ts';
 import { revokeLease } from './lease/run-lease.ts';
+import { reportRunningTimers } from './lease/upgrade-timers.ts';
 import { admitAndExecuteRun, executeRun } from './lifecycle.ts';
 import { createRetryingStore } from './retrying-store.ts';
 import type { RunContext } from './run-context.ts';
-import { listUnrevertedChanges } from '../domain/run/unreverted-changes.ts';
+import { listPreparedMembers, listUnrevertedChanges } from '../domain/run/unreverted-changes.ts';
 
 const MIN_STORE_RETRY_MS = 300_000;
+/** How many of the latest paused and aborted runs are searched for timers. */
+const MAX_RUNS_WITH_TIMERS = 20;
 
 export interface Runner {
   /**
@@ -48,6 +52,8 @@ export interface Runner {
   reviewScheduled(): Promise<readonly Run[]>;
   /** Cleans up and releases the locks of a run that ended without a worker. */
   release(run: RunId): Promise<Run>;
+  /** Tries again to stop the timers on members that did not respond when their upgrade was paused or aborted. */
+  stopRemainingTimers(): Promise<void>;
   /** Waits until this process has no worker for the run, then returns the run, or null if it does not exist. */
   settled(run: RunId): Promise<Run | null>;
   /** Resolves when this process is not executing any run. */
@@ -106,7 +112,7 @@ export function createRunner(deps: RunnerDeps): Runner {
     const run = await requireRun(deps, id);
     const cluster = deps.findCluster(run.cluster);
     if (cluster === undefined) return stopUnconfiguredRun(deps, run);
-    const lease = { until: 0, lastUntil: 0 };
+    const lease = { until: 0, lastUntil: 0, timersStartedAt: 0 };
     const retryingDeps = { ...deps, store: createRunStore(deps, id, { draining: draining.signal, lease }) };
     return {
       deps: retryingDeps,
@@ -164,6 +170,11 @@ export function createRunner(deps: RunnerDeps): Runner {
     return (await context.journal.transition({ from: ['aborted'], to: 'aborted', explanation, entries: [] })).run;
   }
 
+  async function stopTimersOfOne(id: RunId): Promise<Run> {
+    const context = await loadRunContext(id);
+    return 'state' in context ? context : stopRemainingTimers(context);
+  }
+
   async function recoverOne(found: Run, options: CrashRecoveryOptions): Promise<Run> {
     const context = await loadRunContext(found.id);
     if ('state' in context) return context;
@@ -213,6 +224,11 @@ export function createRunner(deps: RunnerDeps): Runner {
       const release = (): Promise<Run> => ensureWorker(id, () => releaseOne(id));
       return busy === undefined ? release() : busy.then(release, release);
     },
+    async stopRemainingTimers() {
+      const runs = await deps.store.listRuns({ states: ['paused', 'aborted'], limit: MAX_RUNS_WITH_TIMERS });
+      const due = runs.filter((run) => listRunningTimers(run).length > 0 && !active.has(run.id));
+      await Promise.all(due.map(({ id }) => ensureWorker(id, () => stopTimersOfOne(id))));
+    },
     async settled(run) {
       await active.get(run)?.catch(() => undefined);
       return deps.store.findRun(run);
@@ -255,6 +271,7 @@ async function stopUnconfiguredRun(deps: RunnerDeps, run: Run): Promise<Run> {
   const journal = createJournal(deps, run);
   const explanation: readonly RunEvent[] = [
     { code: 'not-configured', cluster: run.cluster },
+    ...reportRunningTimers(listPreparedMembers(run)),
     ...listUnrevertedChanges(run, { isEnding: false }),
   ];
   const kind = run.state === 'approved' ? 'run-stale' : 'run-paused';

@@ -1,4 +1,4 @@
-/** Builds the calls that acquire, release and read the lock on a member (`member/lib/lock-file.sh`). */
+/** Builds the calls that acquire, release and read the lock on a member (`member/lib/lock-file.sh`), and that set a run's timer. */
 import { RUN_ID_PATTERN, type RunId } from '../domain/common/ids.ts';
 import { RUN_TYPES, type RunType } from '../domain/common/operation-names.ts';
 import type { MemberCall } from '../domain/plan/member-call.ts';
@@ -48,6 +48,12 @@ export function buildAcquireLockCall(claim: LockClaim): MemberCall {
 
 export function buildReleaseLockCall(owner: LockOwner): MemberCall {
   return buildCall('release-lock', { ...requireOwner(owner), timeout: TIMEOUT_S });
+}
+
+export type TimerAction = 'restart' | 'stop';
+
+export function buildUpgradeTimerCall(owner: LockOwner, action: TimerAction): MemberCall {
+  return buildCall('upgrade-timer', { ...requireOwner(owner), action, timeout: TIMEOUT_S });
 }
 
 export function buildReadLockCall(): MemberCall {

@@ -223,6 +223,7 @@ describe('the snap store check', () => {
   test.each([
     [undefined, null],
     [{ opensAt: Date.parse('2026-11-23T05:10:00Z') }, 'An upgrade blocked access until 05:10 UTC.'],
+    [{ opensAt: null, isKeptByUpgrade: true }, 'An upgrade did not finish.'],
     [{ opensAt: null }, 'sudo snap unset system store.access'],
   ])('warns only if snap store access is blocked: %o', async (storeClosed, next) => {
     const observation = buildObservation({ members: threeMemberSpecs({}, { m2: { facts: { storeClosed } } }) });

@@ -82,6 +82,74 @@ describe('a member that cannot be upgraded', () => {
   });
 });
 
+describe("the members' timers", () => {
+  const RETRY = { run: RUN, verdict: 'retry', step: null, member: null, by: 'console:bob' } as const;
+  const listTimers = ({ locks }: EngineFixture) => Object.fromEntries(locks.timers);
+
+  async function createFailingFixture(): Promise<EngineFixture> {
+    const fixture = await createUpgradeFixture();
+    fixture.world.injectFault('install-staged', 'm3', { kind: 'exit', code: 5 });
+    return fixture;
+  }
+
+  test('are stopped by a pause, and started again before the next step of a resume', async () => {
+    const fixture = await createFailingFixture();
+    expect((await fixture.runner.start(RUN)).state).toBe('paused');
+    expect(listTimers(fixture)).toEqual({ m1: null, m2: null, m3: null });
+    let running = [];
+    fixture.world.onExec = (sent) => {
+      if (sent === 'install-staged@m3') running = [...fixture.locks.timers.values()];
+    };
+    await fixture.runner.resume(RETRY);
+    expect((await fixture.runner.settled(RUN))?.state).toBe('succeeded');
+    expect(running).toEqual(Array(3).fill(expect.any(Number)));
+  });
+
+  test('never fire during a run whose steps take ten minutes each', async () => {
+    const fixture = await createUpgradeFixture();
+    const { clock, timers } = fixture.time;
+    const leftMs: number[] = [];
+    fixture.world.onExec = async (sent) => {
+      const [kind, member] = sent.split('@');
+      if (kind === 'prepare-upgrade') fixture.locks.timers.set(member, clock.nowMs() + 1_800_000);
+      if (kind !== 'install-staged' && kind !== 'check-upgraded') return;
+      await timers.sleep(600_000);
+      leftMs.push(Math.min(...fixture.locks.timers.values()) - clock.nowMs());
+    };
+    expect((await fixture.runner.start(RUN)).state).toBe('succeeded');
+    expect(leftMs).toHaveLength(5);
+    expect(Math.min(...leftMs)).toBeGreaterThan(0);
+  });
+
+  test.each(['paused', 'aborted'])(
+    'of a member that does not respond are stopped later if the run is %s',
+    async (state) => {
+      const fixture = await createFailingFixture();
+      const setReachable = (isReachable: boolean) => {
+        fixture.world.member('m3').dead = !isReachable;
+        fixture.locks.silent[isReachable ? 'delete' : 'add']('m3');
+      };
+      fixture.world.onExec = async (sent) => {
+        if (sent !== 'install-staged@m3') return;
+        setReachable(false);
+        if (state === 'aborted') await fixture.store.requestAbort({ run: RUN, by: 'console:bob', at: 0, entries: [] });
+      };
+      const warning = { code: 'timer-left', members: ['m3'] };
+      expect(await fixture.runner.start(RUN)).toMatchObject({ state, explanation: expect.arrayContaining([warning]) });
+      await fixture.runner.stopRemainingTimers();
+      expect((await fixture.run()).explanation).toContainEqual(warning);
+
+      setReachable(true);
+      await fixture.restart().stopRemainingTimers();
+      expect(fixture.locks.timers.get('m3')).toBeNull();
+      expect(await fixture.run()).toMatchObject({ state, explanation: expect.not.arrayContaining([warning]) });
+      expect([fixture.locks.held.has('m3'), fixture.world.member('m3').prepared]).toEqual(
+        Array(2).fill(state === 'paused'),
+      );
+    },
+  );
+});
+
 test('an abort before the first install unblocks snap store access on every member', async () => {
   const fixture = await createUpgradeFixture();
   fixture.world.onExec = async (sent) => {
@@ -110,7 +178,7 @@ test.each([
   },
 );
 
-test('the card of an upgrade that was aborted halfway shows both commands and their deadline', async () => {
+test('the card of an upgrade that was aborted halfway shows both commands', async () => {
   const fixture = await createUpgradeFixture();
   fixture.world.onExec = async (sent) => {
     if (sent !== 'install-staged@m1') return;
@@ -122,7 +190,7 @@ test('the card of an upgrade that was aborted halfway shows both commands and th
     });
   };
   const card = JSON.stringify(runMessage({ run: await fixture.runner.start(RUN), now: 0, actions: [] }));
-  expect(card).toMatch(/Within 30 min.*upgrade prod.*upgrade prod --to 30131/);
+  expect(card).toMatch(/Finish with.*upgrade prod.*upgrade prod --to 30131/);
 });
 
 test('after a crash before cleanup, the next process cleans up without waiting for the step timeout', async () => {

@@ -49,6 +49,20 @@ function breakOtherPackage(member: AptMember): void {
 }
 
 describe.skipIf(!hasProgram('apt-get'))('the installer', () => {
+  test('has a timer that can be stopped and restarted until the packages are installed', () => {
+    const member = prepare(createMember());
+    const setTimer = (action: string) => [
+      member.call('upgrade-timer', { installation: 'test', run: 'r123abc', action }).status,
+      member.root.has('timer'),
+    ];
+    expect(member.root.has('timer')).toBe(true);
+    expect(setTimer('stop')).toEqual(['done', false]);
+    expect(setTimer('restart')).toEqual(['done', true]);
+    expect(member.readRunningVersion()).toBe(OLD);
+    expect(install(member).status).toBe('done');
+    expect(setTimer('restart')).toEqual(['already', false]);
+  });
+
   test('lets the scripts of every phase enable units, but not start or stop them', () => {
     const script = `systemctl enable --now "\${0##*[./]}.service"
       systemctl stop incus.socket

@@ -24,6 +24,7 @@ const YES = ['yes', /^yes$/] as const;
 
 /** For each key, a valid value and a pattern that every accepted value must match. */
 const ARGUMENTS: Record<string, readonly [string, RegExp]> = {
+  action: ['stop', /^(?:restart|stop)$/],
   approver: ['ada', /^[\w@.:+,-]+$/],
   binaries: ['30131:1:2:3', /^(?:running|[0-9x:,])+$/],
   boot: ['0f0e0d0c-0000-4000-8000-000000000001', /^[0-9a-f-]{36}$/],

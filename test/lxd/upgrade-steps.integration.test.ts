@@ -5,6 +5,8 @@ import type { StepParams } from '../../src/domain/plan/step-kinds.ts';
 import { extendCall } from '../../src/lxd/call.ts';
 import { buildStepCall } from '../../src/lxd/compile.ts';
 import { buildCallScript } from '../../src/lxd/program.ts';
+import { buildUpgradeTimerCall } from '../../src/lxd/lock.ts';
+import { parseStepResult } from '../../src/lxd/step-result.ts';
 import { buildUnstageCall } from '../../src/lxd/staging.ts';
 import type { FakeMemberRoot } from '../support/member/member-root.ts';
 import { createStepMembers, runPostconditionCheck, runStep } from '../support/member/step-members.ts';
@@ -57,8 +59,6 @@ case $1 in
   show) echo ActiveState=active ;;
   stop) [ "$2" = lockstep-store.timer ] && [ -e timer ] || exit 5; rm timer ;;
   start) [ "$2" != lockstep-store.timer ] || { [ ! -e no-timer ] && : >timer; } ;;
-  enable) : >enabled ;;
-  disable) rm enabled ;;
   is-active) [ -e timer ] || exit 4 ;;
 esac
 `;
@@ -260,32 +260,31 @@ describe('tidy-upgrade step', () => {
     expect(root.calls().filter((call) => call.startsWith('snap unset'))).toHaveLength(1);
   });
 
-  test('leaves unblocking to the timer if another member is newer, because LXD would refresh itself immediately', () => {
+  test('keeps snap store access blocked without a timer if another member is newer, because LXD would refresh itself immediately', () => {
     const root = createStagedMember();
     runStep(root, PREPARE);
     setRowsBehind(root, 2);
     expect(runStep(root, CLEAN_UP)).toMatchObject({ status: 'done' });
-    expect([root.read('store'), root.has('timer'), root.has(UPGRADE)]).toEqual(['offline\n', true, false]);
+    expect([root.read('store'), root.has('timer'), root.has(UPGRADE)]).toEqual(['offline\n', false, false]);
     root.put(`${UPGRADE}/lxd_33000.snap`, NEW);
     expect(runStep(root, PREPARE)).toMatchObject({ values: { store: 'ours' } });
   });
 
-  test('does not wait for a change that hangs on a waiting LXD, and leaves unblocking to the timer', () => {
+  test('does not wait for a change that hangs on a waiting LXD, and keeps snap store access blocked', () => {
     const root = createStagedMember();
     runStep(root, PREPARE);
     root.put('change', '900\n');
     root.answer('curl.ready.code', '503');
     expect(runStep(root, CLEAN_UP)).toMatchObject({ status: 'done', values: { store: 'closed' } });
-    expect([root.read('store'), root.has('timer')]).toEqual(['offline\n', true]);
+    expect([root.read('store'), root.has('timer')]).toEqual(['offline\n', false]);
   });
 
-  test('keeps snap store access blocked if the rows cannot be read, and restarts a missing timer', () => {
+  test('keeps snap store access blocked if the rows cannot be read', () => {
     const root = createStagedMember();
     runStep(root, PREPARE);
-    root.remove('timer');
     setRowsBehind(root, null);
     expect(runStep(root, CLEAN_UP)).toMatchObject({ status: 'done', values: { store: 'closed' } });
-    expect([root.read('store'), root.has('timer')]).toEqual(['offline\n', true]);
+    expect([root.read('store'), root.has('timer')]).toEqual(['offline\n', false]);
   });
 
   test('keeps snap store access blocked on request, even if the rows are equal', () => {
@@ -293,7 +292,7 @@ describe('tidy-upgrade step', () => {
     runStep(root, PREPARE);
     const call = extendCall(buildStepCall({ call: CLEAN_UP, timeoutMs: 60_000 }), { 'keep-store-blocked': 'yes' });
     expect(root.call(call).code).toBe(0);
-    expect([root.read('store'), root.has('timer'), root.has(UPGRADE)]).toEqual(['offline\n', true, false]);
+    expect([root.read('store'), root.has('timer'), root.has(UPGRADE)]).toEqual(['offline\n', false, false]);
   });
 });
 
@@ -333,13 +332,13 @@ describe('failing closed on command errors', () => {
 });
 
 describe('timer that unblocks snap store access', () => {
-  test('is a persistent, enabled unit with a fixed deadline, and is removed with the block', () => {
+  test('has a fixed deadline, does not start at boot, and is removed with the block', () => {
     const root = createStagedMember();
     runStep(root, PREPARE);
-    expect(root.read(TIMER)).toMatch(/^OnCalendar=\d{4}-\d\d-\d\d \d\d:\d\d:\d\d UTC\nPersistent=true$/m);
-    expect(root.has('enabled')).toBe(true);
+    expect(root.read(TIMER)).toMatch(/^OnCalendar=\d{4}-\d\d-\d\d \d\d:\d\d:\d\d UTC$/m);
+    expect(callsContaining(root, 'systemctl enable')).toEqual([]);
     runStep(root, CLEAN_UP);
-    expect([TIMER, TIMER.replace('.timer', '.service'), 'enabled'].filter((name) => root.has(name))).toEqual([]);
+    expect([TIMER, TIMER.replace('.timer', '.service')].filter((name) => root.has(name))).toEqual([]);
   });
 
   test('runs a service that unblocks access and removes both units', () => {
@@ -347,7 +346,52 @@ describe('timer that unblocks snap store access', () => {
     runStep(root, PREPARE);
     const service = TIMER.replace('.timer', '.service');
     expect(root.run(/^ExecStart=(.*)$/m.exec(root.read(service))[1]).code).toBe(0);
-    expect(['store', TIMER, service, 'enabled'].filter((name) => root.has(name))).toEqual([]);
+    expect(['store', TIMER, service].filter((name) => root.has(name))).toEqual([]);
+  });
+
+  function setTimer(root: FakeMemberRoot, action: 'restart' | 'stop') {
+    const { stdout, code } = root.call(buildUpgradeTimerCall({ installation: 'ops', run: 'r123abc' }, action));
+    return parseStepResult('upgrade-timer', stdout, code).status;
+  }
+
+  test('can be stopped without a lock, and a restart also blocks access again', () => {
+    const root = createStagedMember();
+    runStep(root, PREPARE);
+    expect([setTimer(root, 'stop'), root.has('timer'), root.read('store')]).toEqual(['done', false, 'offline\n']);
+    root.remove('store');
+    expect([setTimer(root, 'restart'), root.has('timer'), root.read('store')]).toEqual(['done', true, 'offline\n']);
+  });
+
+  test("is not started after the cleanup or for an operator's block", () => {
+    const [tidied, blocked] = [createStagedMember(), createStagedMember()];
+    runStep(tidied, PREPARE);
+    runStep(tidied, CLEAN_UP);
+    blocked.put('store', 'offline\n');
+    runStep(blocked, PREPARE);
+    for (const root of [tidied, blocked]) setTimer(root, 'restart');
+    expect([tidied.has('timer'), tidied.has('store'), blocked.has('timer')]).toEqual([false, false, false]);
+  });
+
+  test('is left alone while another run holds the lock', () => {
+    const root = createStagedMember();
+    runStep(root, PREPARE);
+    const until = Math.floor(Date.now() / 1000) + 600;
+    root.put('var/snap/lxd/common/lockstep/marker', `lockstep-marker 1 ops r456def ${until} 1 ada\n`);
+    expect([setTimer(root, 'stop'), root.has('timer')]).toEqual(['already', true]);
+  });
+
+  test('is reported if it cannot be stopped', () => {
+    const root = createStagedMember();
+    runStep(root, PREPARE);
+    root.standIn('systemctl', '#!/bin/sh\nexit 1\n');
+    expect(setTimer(root, 'stop')).toBe('failed');
+  });
+
+  test('is stopped when the files of a run that did not clean up are removed', () => {
+    const root = createStagedMember();
+    runStep(root, PREPARE);
+    expect(root.call(buildUnstageCall()).code).toBe(0);
+    expect([root.read('store'), root.has('timer')]).toEqual(['offline\n', false]);
   });
 
   test('marks the block as ours even while the timer is inactive', () => {

@@ -6,6 +6,7 @@ import type { SnapUpdatesParams } from '../../domain/finding/kinds/snap-updates.
 import { buildRequest } from '../../domain/plan/operations/requests.ts';
 import { buildNextCommand } from '../../domain/remediation/next-command.ts';
 import { buildPart, draftFix, draftManual, type StepDraft, type Subject } from '../shared/step-drafts.ts';
+import { draftUpgradeDecision } from '../shared/unfinished-upgrade.ts';
 import { formatDowngradeRisk } from '../../procedures/shared/effect-messages.ts';
 import { runOn } from '../../procedures/shared/manual-commands.ts';
 import type { PlannerContext } from '../../procedures/shared/planner-context.ts';
@@ -84,10 +85,17 @@ export const SNAP_UPDATES_ADVICE: AdviceTable<keyof SnapUpdatesParams> = {
     steps: ({ members, says }) => draftChannelSwitch(members, `${says.track}/stable`),
   },
   'store-closed': {
-    describe: ({ members, says: { opensAt, isOverdue } }) => {
+    describe: ({ members, says: { opensAt, isOverdue, isKeptByUpgrade } }) => {
       const name = `Snap store access is blocked on ${listTruncated(members)}`;
       const effect =
         'While store.access is set to offline, snapd does not refresh any snap on the host, and LXD cannot refresh itself.';
+      if (isKeptByUpgrade === true) {
+        return {
+          name,
+          details: 'an upgrade did not finish',
+          cause: `${effect} Access stays blocked until the upgrade is finished or rolled back, even after a reboot.`,
+        };
+      }
       if (opensAt === null) {
         return {
           name,
@@ -98,10 +106,13 @@ export const SNAP_UPDATES_ADVICE: AdviceTable<keyof SnapUpdatesParams> = {
       return {
         name,
         details: isOverdue ? `it should have been unblocked at ${time}` : `the block ends at ${time}`,
-        cause: `${effect} An upgrade blocked access, and lockstep-store.timer ${isOverdue ? 'has failed to unblock it' : 'will unblock it, even after a reboot'}.`,
+        cause: `${effect} An upgrade blocked access, and lockstep-store.timer ${isOverdue ? 'has failed to unblock it' : 'will unblock it if Lockstep is gone'}.`,
       };
     },
-    steps: ({ members, names, says: { opensAt, isOverdue } }) => {
+    steps: (subject, context) => {
+      const { members, names, says } = subject;
+      const { opensAt, isOverdue, isKeptByUpgrade } = says;
+      if (isKeptByUpgrade === true) return draftKeptBlock(subject, context);
       const unblock = buildPart('If the block is not intended, lift it', members, { of: 'unblock-store' });
       if (isOverdue) return draftFix('unblock-store', members, `Unblock the snap store on ${names}`, unblock.commands);
       return opensAt === null
@@ -117,6 +128,22 @@ export const SNAP_UPDATES_ADVICE: AdviceTable<keyof SnapUpdatesParams> = {
     steps: draftUpdate,
   },
 };
+
+/** If the members are on one build again, no upgrade is left that would unblock the snap store. */
+function draftKeptBlock({ members, names }: Subject<'store-closed'>, context: PlannerContext): StepDraft {
+  const { reached } = context;
+  const countOf = (key: 'architecture' | 'revision' | 'version'): number =>
+    new Set(reached.map((one) => one[key])).size;
+  const isOneBuild =
+    reached.length === context.members.length &&
+    countOf('version') === 1 &&
+    countOf('revision') === countOf('architecture');
+  // The staged files are removed when the run ends.
+  const isRunOpen = reached.some(({ facts }) => (facts.staged ?? null) !== null);
+  if (!isOneBuild || isRunOpen) return draftUpgradeDecision(context);
+  const text = `All members have the same version, so unblock the snap store on ${names}`;
+  return draftFix('unblock-store', members, text, runOn(members, { of: 'unblock-store' }));
+}
 
 /** A channel name is member output, so it goes into a command only if it is well-formed. */
 function draftChannelSwitch(members: readonly MemberName[], channel: string): StepDraft {

@@ -20,6 +20,7 @@ import type { Reason } from '../../procedures/shared/reasons.ts';
 import { findRecommendedStrategy, findStrategyBlockers } from '../../procedures/select-strategy.ts';
 import { listExplainingFindings } from './explaining-findings.ts';
 import { draftFix, draftManual, draftStart, draftWait, type StepDraft, withTypedCommand } from './step-drafts.ts';
+import { draftUpgradeDecision } from './unfinished-upgrade.ts';
 import { draftUnlock } from './locks.ts';
 
 export interface RefusalDetails {
@@ -120,9 +121,11 @@ const unreachable = sameAs(
 );
 const slow: StepRule = ({ input }) =>
   deferTo(input.diagnosis.findings.find((one) => one.kind === 'probe-incomplete' && one.says.of === 'slow'));
-/** A block with a deadline belongs to an unfinished upgrade, and keeps LXD from refreshing itself. */
+/** The block of an unfinished upgrade is left alone, because it keeps LXD from refreshing itself. */
 const unblockStore: StepRule = ({ reached }) => {
-  const members = memberNames(reached.filter(({ facts }) => facts.storeClosed?.opensAt === null));
+  const members = memberNames(
+    reached.filter(({ facts: { storeClosed } }) => storeClosed?.opensAt === null && !storeClosed.isKeptByUpgrade),
+  );
   if (members.length === 0) return null;
   const text = `Unblock the snap store on ${listAll(members)}, so that snapd can download the revision`;
   return { ...draftFix('unblock-store', members, text, runOn(members, { of: 'unblock-store' })), isExact: true };
@@ -131,6 +134,8 @@ const rollForward: StepRule = (context) => {
   const move = findRollForward(context);
   if (move === null) return null;
   const needsStore = findStrategyBlockers(context, 'align-revision').some(({ code }) => code === 'store-closed');
+  if (needsStore && context.reached.some(({ facts }) => facts.storeClosed?.isKeptByUpgrade))
+    return draftUpgradeDecision(context);
   const unblock = needsStore ? unblockStore(context) : null;
   if (unblock !== null) return unblock;
   const commands = move.refreshes.flatMap(({ members, revision, isDevmode }) =>

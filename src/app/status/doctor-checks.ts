@@ -146,7 +146,7 @@ function snapStoreCheck({ member, facts }: MemberObservation, target: string): r
   const blocked = facts?.storeClosed;
   return blocked === undefined
     ? []
-    : [{ id: 'store', target, state: 'warn', next: formatSnapStoreBlockedHint(member, blocked.opensAt) }];
+    : [{ id: 'store', target, state: 'warn', next: formatSnapStoreBlockedHint(member, blocked) }];
 }
 
 function clockCheck(member: MemberObservation, target: string): DoctorCheck {

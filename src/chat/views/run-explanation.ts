@@ -27,6 +27,7 @@ const LEFTOVERS: ReadonlySet<RunEvent['code']> = new Set([
   'apt-unfinished',
   'upgrade-split',
   'upgrade-left',
+  'timer-left',
   'store-closed',
   'settings-left',
   'patch-unsure',

@@ -278,10 +278,11 @@ interface Schedule {
 }
 
 /**
- * Runs the periodic tasks: expires approval requests even if no command arrives, cleans up staged files and logs the
- * timeline's head hash once a day.
+ * Runs the periodic tasks: expires approval requests even if no command arrives, cleans up staged files and timers,
+ * and logs the timeline's head hash once a day.
  */
-async function runPeriodicTasks({ store, deps }: Lockstep, schedule: Schedule, onHeartbeat: () => void): Promise<void> {
+async function runPeriodicTasks(lockstep: Lockstep, schedule: Schedule, onHeartbeat: () => void): Promise<void> {
+  const { store, deps } = lockstep;
   const logTimelineHead = async (): Promise<void> => {
     const head = await store.timelineHead();
     if (head !== null) schedule.log.info('timeline head', { sequence: head.sequence, hash: head.hash });
@@ -290,6 +291,7 @@ async function runPeriodicTasks({ store, deps }: Lockstep, schedule: Schedule, o
   await Promise.all([
     repeatEvery(APPROVAL_INTERVAL_MS, approvals, schedule),
     repeatEvery(CLEANUP_INTERVAL_MS, () => cleanUpStagedFiles(deps), schedule),
+    repeatEvery(CLEANUP_INTERVAL_MS, () => lockstep.stopRemainingTimers(), schedule),
     repeatEvery(DAY_MS, logTimelineHead, schedule),
   ]);
 }

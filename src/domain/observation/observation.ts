@@ -8,6 +8,7 @@ import type { ClusterName, MemberName } from '../common/ids.ts';
 import type { Member } from './cluster-config.ts';
 import type { ServiceFacts } from './service-facts.ts';
 import type { KnownProblems } from './known-problems.ts';
+import type { StoreBlock } from './snap-updates.ts';
 import type { FreeSpace, LocalPool } from './storage-facts.ts';
 
 /**
@@ -629,11 +630,8 @@ export interface MemberFacts extends ServiceFacts {
   readonly stateFile: string | null;
   /** The binaries of the installed revisions, current revision first, and of the staged revision. */
   readonly binaries: readonly BinaryFacts[];
-  /**
-   * Present while snap store access is blocked. `opensAt` is when Lockstep's timer unblocks it (member's clock), or
-   * null if there is no timer.
-   */
-  readonly storeClosed?: { readonly opensAt: number | null };
+  /** Present while snap store access is blocked. */
+  readonly storeClosed?: StoreBlock;
   /** Set if an aborted upgrade could not restore the snap's cohort. The next upgrade restores it. */
   readonly isCohortDue?: true;
   /** Maps each revision that snapd retains to its version. Absent if none could be read. */

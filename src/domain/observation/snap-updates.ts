@@ -56,3 +56,11 @@ export type AvailableUpdate =
  * about the channel. `text` is truncated, untrusted member output.
  */
 export type UpdateCheckResult = AvailableUpdate | { readonly kind: 'unknown'; readonly text: string };
+
+/** A block of snap store access on a member. */
+export interface StoreBlock {
+  /** When Lockstep's timer unblocks it (member's clock), or null if no timer is running. */
+  readonly opensAt: number | null;
+  /** An upgrade has blocked it, and its timer is stopped. */
+  readonly isKeptByUpgrade?: true;
+}

@@ -45,6 +45,15 @@ export function isPartlyInstalled(run: Run): boolean {
   return installing.some(wasSent) && !installing.every(isDone);
 }
 
+/** Lists the members that an upgrade may have prepared, and has not cleaned up. */
+export function listPreparedMembers(run: Run): readonly MemberName[] {
+  const steps = listRunSteps(run);
+  const tidied = steps.filter((step) => step.call.kind === 'tidy-upgrade' && isDone(step)).map(({ member }) => member);
+  return steps
+    .filter((step) => step.call.kind === 'prepare-upgrade' && wasSent(step) && !tidied.includes(step.member))
+    .map(({ member }) => member);
+}
+
 /** Lists the settings that the `tidy-upgrade` steps reported as not restored. */
 export function listCleanupLeftovers(results: readonly Pick<StepRecord, 'member' | 'note'>[]): readonly RunEvent[] {
   const membersReporting = (key: string, value: string): readonly MemberName[] =>

@@ -278,10 +278,14 @@ interface LeftoverEvents {
    * without its branch.
    */
   'settings-left': { readonly cohort: readonly MemberName[]; readonly branch: readonly MemberName[] };
-  /** Snap store access was deliberately left blocked until a timer on each member unblocks it. */
+  /** Snap store access was deliberately left blocked. */
   'store-closed': { readonly members: readonly MemberName[] };
   /** Snap store access may still be blocked on these members. */
   'upgrade-left': { readonly members: readonly MemberName[] };
+  /** The timer that continues an upgrade without Lockstep may still be running on these members. */
+  'timer-left': { readonly members: readonly MemberName[] };
+  /** A later attempt has stopped the timers that `timer-left` reported. */
+  'timer-stopped': { readonly members: readonly MemberName[] };
 }
 
 /**

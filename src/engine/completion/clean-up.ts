@@ -4,11 +4,12 @@
  * and `tidy-upgrade` steps. A patch file is deleted only if it has this run's header.
  */
 import type { RunEvent } from '../../domain/timeline/event-payloads.ts';
-import { isPartlyInstalled, listCleanupLeftovers } from '../../domain/run/unreverted-changes.ts';
+import { isPartlyInstalled, listCleanupLeftovers, listPreparedMembers } from '../../domain/run/unreverted-changes.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { listRunSteps, mayHaveRun, type RunStep } from '../../domain/run/steps.ts';
 import type { CallArguments } from '../../lxd/call.ts';
 import { releaseLease } from '../lease/run-lease.ts';
+import { stopTimers } from '../lease/upgrade-timers.ts';
 import type { RunContext } from '../run-context.ts';
 import {
   computeExecTimeoutMs,
@@ -64,13 +65,8 @@ async function waitForStepTimeout(context: RunContext, step: RunStep): Promise<v
 
 /** Reverts any upgrade preparations that have not been cleaned up yet, and reports the members on which that failed. */
 async function cleanUpUpgrade(context: RunContext, run: Run): Promise<readonly RunEvent[]> {
-  const steps = listRunSteps(run);
-  const prepared = steps
-    .filter(({ call, record }) => call.kind === 'prepare-upgrade' && mayHaveRun(record))
-    .map(({ member }) => member);
-  const due = steps.filter(
-    ({ call, record, member }) => call.kind === 'tidy-upgrade' && record.state !== 'done' && prepared.includes(member),
-  );
+  const prepared = listPreparedMembers(run);
+  const due = listRunSteps(run).filter(({ call, member }) => call.kind === 'tidy-upgrade' && prepared.includes(member));
   // A member cannot detect a partial upgrade itself: the rows in the nodes table stay equal after an installation, until
   // the new LXD updates its own row.
   const options = isPartlyInstalled(run) ? { 'keep-store-blocked': 'yes' } : {};
@@ -80,6 +76,7 @@ async function cleanUpUpgrade(context: RunContext, run: Run): Promise<readonly R
   const left = results.filter(({ kind }) => kind !== 'done').map(({ member }) => member);
   return [
     ...(left.length === 0 ? [] : [{ code: 'upgrade-left', members: left } as const]),
+    ...(await stopTimers(context, left)),
     ...listCleanupLeftovers(results),
   ];
 }

@@ -7,11 +7,12 @@ import type { RunEvent } from '../../domain/timeline/event-payloads.ts';
 import { hasSentChange } from '../../domain/run/admission.ts';
 import { risksSecondCopy } from '../../domain/finding/finding.ts';
 import { compareInstances } from '../../domain/run/instance-outcome.ts';
-import { listUnrevertedChanges } from '../../domain/run/unreverted-changes.ts';
+import { listPreparedMembers, listUnrevertedChanges } from '../../domain/run/unreverted-changes.ts';
 import { buildReplanAdvice, buildDecisionPrompt, type Run } from '../../domain/run/run.ts';
 import type { NewTimelineEntry } from '../../domain/timeline/timeline.ts';
 import { STEP_TYPES } from '../../lxd/steps.ts';
 import { readLeaseNotice } from '../lease/run-lease.ts';
+import { stopTimers } from '../lease/upgrade-timers.ts';
 import type { AdmissionDenial, RunOutcome } from '../outcome.ts';
 import { reprobeCluster } from '../reprobe.ts';
 import { loadRunStart } from '../admission/start-record.ts';
@@ -45,7 +46,7 @@ export async function finishRun(context: RunContext, outcome: RunOutcome): Promi
   }
 }
 
-/** Pauses the run. Its unconsumed patch file is removed first, so that LXD cannot apply it during a long pause. */
+/** Pauses the run. Its unconsumed patch file and its timers go first, so that nothing continues it during the pause. */
 export async function pauseRun(
   context: RunContext,
   why: readonly RunEvent[],
@@ -54,8 +55,9 @@ export async function pauseRun(
   const { journal, id } = context;
   const run = await context.journal.read();
   const patches = await removeOwnPatch(context, run);
+  const timers = await stopTimers(context, listPreparedMembers(run));
   const [instances, advice = adviseAfterPause(run, why)] = await inspectInstances(context, run);
-  const leftovers = [...instances, ...patches, ...listUnrevertedChanges(run, { isEnding: false })];
+  const leftovers = [...instances, ...patches, ...timers, ...listUnrevertedChanges(run, { isEnding: false })];
   const explanation = [...why, ...leftovers, ...(await readLeaseNotice(context)), next ?? advice];
   await context.deps.failpoints.hit('before-end');
   const transition = await journal.transition({

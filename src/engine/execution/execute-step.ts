@@ -5,6 +5,7 @@
 import type { Run, StepState } from '../../domain/run/run.ts';
 import { loadApprovers } from '../approvers.ts';
 import { sendStep } from '../send.ts';
+import { keepTimersAhead } from '../lease/upgrade-timers.ts';
 import type { RunContext } from '../run-context.ts';
 import { listRunSteps, type RunStep, type Step, requireStepRecord } from '../../domain/run/steps.ts';
 import { recordIntent, recordSent, recordOutcome } from './step-record.ts';
@@ -76,6 +77,7 @@ async function attemptStep(
     if (context.draining.aborted || (tries > 0 && run.abortRequestedBy !== null)) return state;
     const used = step.effect === 'read' ? tries : attempts;
     if (used >= MAX_ATTEMPTS && !(isForced && tries === 0)) return failAfterMaxAttempts(context, run, step);
+    if (tries > 0) await keepTimersAhead(context, run);
     const gate = await awaitGate(context, run, step);
     if (gate.kind === 'closed') return gate;
     const intended = gate.kind === 'open' ? await recordIntent(context, step) : null;

@@ -5,6 +5,8 @@
 import type { Run } from '../../domain/run/run.ts';
 import type { RunEvent } from '../../domain/timeline/event-payloads.ts';
 import { StoreError } from '../../ports/store.ts';
+import { listPreparedMembers } from '../../domain/run/unreverted-changes.ts';
+import { reportRunningTimers } from '../lease/upgrade-timers.ts';
 import type { RunContext } from '../run-context.ts';
 import { pauseRun } from '../completion/finish-run.ts';
 
@@ -19,7 +21,7 @@ export async function handleWorkerFailure(context: RunContext, cause: unknown): 
     return await pauseRun(context, why);
   } catch {
     // The cleanup on the members may be what failed, so pause without it.
-    return stopWithoutCleanup(context, run, 'paused', why);
+    return stopWithoutCleanup(context, run, 'paused', [...why, ...reportRunningTimers(listPreparedMembers(run))]);
   }
 }
 

@@ -15,7 +15,14 @@ import type { RunEvent } from '../../domain/timeline/event-payloads.ts';
 import type { Rejection } from '../../domain/timeline/run-details.ts';
 import type { LockOwnerArtifacts, PreemptedRun, ArtifactCode } from '../../domain/plan/take-over.ts';
 import { buildCall } from '../../lxd/call.ts';
-import { buildAcquireLockCall, buildReadLockCall, buildReleaseLockCall, MAX_LOCK_TTL_S } from '../../lxd/lock.ts';
+import {
+  buildAcquireLockCall,
+  buildReadLockCall,
+  buildReleaseLockCall,
+  buildUpgradeTimerCall,
+  MAX_LOCK_TTL_S,
+  type TimerAction,
+} from '../../lxd/lock.ts';
 import { parseStepResult, type StepResult } from '../../lxd/step-result.ts';
 import type { Clock, Timers } from '../../ports/system.ts';
 import type { Transport } from '../../ports/transport.ts';
@@ -86,6 +93,13 @@ export interface LeaseClient {
     cluster: ClusterConfig,
     members: readonly MemberName[],
     runs: readonly RunId[],
+  ): Promise<readonly MemberName[]>;
+  /** Restarts or stops the timers of an upgrade. Returns the members on which that was not confirmed. */
+  setTimers(
+    cluster: ClusterConfig,
+    members: readonly MemberName[],
+    run: RunId,
+    action: TimerAction,
   ): Promise<readonly MemberName[]>;
   /** Removes the run's lock files. Returns the members on which the removal failed. */
   release(cluster: ClusterConfig, members: readonly MemberName[], run: RunId): Promise<readonly MemberName[]>;
@@ -237,6 +251,8 @@ export function createLeaseClient(deps: LeaseClientDeps): LeaseClient {
       );
       return reports.flat();
     },
+    setTimers: (cluster, members, run, action) =>
+      sendToAll(cluster, members, buildUpgradeTimerCall({ installation, run }, action)),
     release: (cluster, members, run) => sendToAll(cluster, members, buildReleaseLockCall({ installation, run })),
   };
 }

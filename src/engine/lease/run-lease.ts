@@ -19,6 +19,7 @@ import { META_KEYS } from '../../ports/meta-keys.ts';
 import type { Store } from '../../ports/store.ts';
 import type { RunContext } from '../run-context.ts';
 import type { LeaseHeld, LeaseLost, LeaseRefused, LeaseRenewal } from './client.ts';
+import { keepTimersAhead } from './upgrade-timers.ts';
 import { computeExecTimeoutMs } from '../send.ts';
 
 /** A stage's lease covers every attempt of its longest step, plus a margin for the postcondition checks in between. */
@@ -146,14 +147,15 @@ async function markLeaseLost({ deps, lease }: RunContext, run: Run, reasons: rea
 }
 
 /**
- * Ensures that the lease lasts at least another `needMs`, and contacts the members only if it would not. Returns null
- * on success.
+ * Ensures that the lease lasts at least another `needMs`, and renews the locks only if it would not. It also keeps the
+ * timers of an upgrade from firing. Returns null on success.
  */
 export async function extendLease(
   context: RunContext,
   run: Run,
   needMs: number,
 ): Promise<LeaseRefused | LeaseLost | null> {
+  await keepTimersAhead(context, run);
   if (context.lease.until - context.deps.clock.nowMs() > needMs) return null;
   return renewLease(context, run, needMs);
 }

@@ -3,6 +3,7 @@
  * tables or the responses of snapd's REST API, and older member programs send both.
  */
 import { UNREADABLE_VERSION, type SnapChange, type SnapFacts } from '../../domain/observation/observation.ts';
+import type { StoreBlock } from '../../domain/observation/snap-updates.ts';
 import { err, ok } from '../../domain/common/result.ts';
 import { clipText, splitLines } from './bytes.ts';
 import { getPartText, unparsable, type Parsed, type ProbeParts } from './part.ts';
@@ -144,8 +145,10 @@ export function parseKeptVersions(parts: ProbeParts): Readonly<Record<string, st
  * Parses `snap get system store.access` and the timer unit that unblocks snap store access. Returns null if access is
  * not blocked or snapd did not answer.
  */
-export function parseStoreBlock(parts: ProbeParts): { readonly opensAt: number | null } | null {
+export function parseStoreBlock(parts: ProbeParts): StoreBlock | null {
   if (getSystemOption(parts, 'store', 'store.access') !== 'offline') return null;
+  // `systemctl is-active` exits with 3 or 4 for a unit that is not active.
+  if (getPartText(parts, 'store-timer-state', [3, 4]).ok) return { opensAt: null, isKeptByUpgrade: true };
   const timer = getPartText(parts, 'store-timer');
   const [, day, time] = /^OnCalendar=(\S+) (\S+) UTC$/m.exec(timer.ok ? timer.value : '') ?? [];
   return { opensAt: day === undefined ? null : parseTime(`${day}T${time}Z`) };

@@ -1,4 +1,5 @@
 /** Hints for the `doctor` checks of a member's host and of local storage that fail or warn. */
+import type { StoreBlock } from '../../domain/observation/snap-updates.ts';
 import { formatSeconds } from '../../text/time.ts';
 import { formatLockHolders } from '../../text/lock-holders.ts';
 import { formatLockPath, formatShellCommand, formatSnapCommand } from '../../text/shell-commands.ts';
@@ -69,9 +70,9 @@ export function formatCorruptTimelineHint(entry: number): string {
   return `${problem}. Restore the data directory from a backup.`;
 }
 
-/** `opensAt` is the epoch ms at which a timer unblocks snap store access, or null if there is no timer. */
-export function formatSnapStoreBlockedHint(member: string, opensAt: number | null): string {
+export function formatSnapStoreBlockedHint(member: string, { opensAt, isKeptByUpgrade }: StoreBlock): string {
   const blocked = `Snap store access is blocked on ${member}, so none of its snaps are refreshed.`;
+  if (isKeptByUpgrade === true) return `${blocked} An upgrade did not finish. The status command shows what to do.`;
   return opensAt === null
     ? `${blocked} If this is not intended, run: ${formatSnapCommand({ of: 'unblock-store' })}`
     : `${blocked} An upgrade blocked access until ${new Date(opensAt).toISOString().slice(11, 16)} UTC.`;

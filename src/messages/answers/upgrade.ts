@@ -76,7 +76,7 @@ export function formatUpgradeTargetHint(cluster: ClusterName, error: UpgradeTarg
       return `Run on ${error.member ?? 'a member'}: snap refresh --list`;
     case 'store-closed':
       return error.revision === null
-        ? richText`To see when access is unblocked: ${lxdCommand(`status ${cluster}`)}`
+        ? richText`To see how to unblock it: ${lxdCommand(`status ${cluster}`)}`
         : richText`To finish the upgrade: ${lxdCommand(`upgrade ${cluster} --to ${error.revision}`)}`;
     case 'there-already':
       if (error.switchTo !== null)

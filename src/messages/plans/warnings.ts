@@ -42,8 +42,8 @@ export function formatPlanWarning(plan: Plan, warning: PlanWarningParams): strin
       return `The members will still run different LXD versions, and a member whose recorded API extension count is lower refreshes itself within a minute. Align them immediately: /lxd recover ${cluster} --strategy align-revision`;
     case 'store-closed':
       if (!pkg.hasSnapd)
-        return 'If a member is still waiting for the others 30 min after the start, they install the packages by themselves, even if Lockstep is gone. Changed configuration files are kept, and no other service is restarted.';
-      return 'Snap store access is blocked for all snaps on these hosts during the run, so that LXD does not refresh itself. A timer on each host unblocks it within 30 min, even after a reboot.';
+        return 'If Lockstep is gone for 30 min while a member waits for the others, they install the packages by themselves. They do not after a pause or an abort. Changed configuration files are kept, and no other service is restarted.';
+      return 'Snap store access is blocked for all snaps on these hosts during the run, so that LXD does not refresh itself. If Lockstep is gone for 30 min during the run, a timer on each host unblocks it. After a pause, or an abort with different versions, it stays blocked.';
     case 'stay-stopped':
       return `${pkg.product} on ${listAll(warning.members)} is stopped and will stay stopped.`;
     case 'maybe-alive':

@@ -19,9 +19,9 @@ export function formatPartialUpgradeAdvice(event: PartialUpgrade, pkg: Packaging
       revision === null ? '' : richText` To roll back${hasEnded === true ? '' : ', abort and run'}: ${back}`;
     return hasEnded === true
       ? richText`Finish with ${finish}.${choice}`
-      : richText`A retry upgrades the rest. Members on which apt has not run yet may otherwise upgrade themselves 30 min after the start.${choice}`;
+      : richText`A retry upgrades the rest.${choice}`;
   }
   return hasEnded === true
-    ? richText`Within 30 min, finish with ${finish} or roll back with ${back}, or LXD may refresh itself.`
-    : richText`A retry upgrades the rest. To roll back, abort and run ${back}. Decide within 30 min, or LXD may refresh itself.`;
+    ? richText`Finish with ${finish} or roll back with ${back}.`
+    : richText`A retry upgrades the rest. To roll back, abort and run ${back}.`;
 }

@@ -450,9 +450,12 @@ const EVENT_MESSAGES: EventFormatters<SentenceCode> = {
           ]),
     ].join(' '),
   'store-closed': ({ members }) =>
-    `Snap store access stays blocked on ${members.join(', ')} for 30 min, so that LXD does not refresh itself.`,
+    `Snap store access stays blocked on ${members.join(', ')} until the upgrade is finished or rolled back, so that LXD does not refresh itself.`,
   'upgrade-left': ({ members }, pkg) =>
-    `The upgrade preparation could not be reverted on ${members.join(', ')}. ${pkg.hasSnapd ? `Snap store access is unblocked automatically within 30 min. To unblock it now, run "${formatSnapCommand({ of: 'unblock-store' })}".` : 'Lockstep tries again later. Until then, the packages may still be installed there.'}`,
+    `The upgrade preparation could not be reverted on ${members.join(', ')}.${pkg.hasSnapd ? ' Snap store access may still be blocked there.' : ''} Lockstep tries again later.`,
+  'timer-left': ({ members }, pkg) =>
+    `Lockstep could not stop ${pkg.hasSnapd ? 'lockstep-store.timer' : 'lockstep-upgrade.timer'} on ${members.join(', ')}, which can continue the upgrade there. Its service keeps trying, and a reboot of the host also stops the timer.`,
+  'timer-stopped': ({ members }) => `The upgrade's timer on ${members.join(', ')} is now stopped.`,
 
   'only-file-gone': () => 'The patch file was removed from all members. Nothing else was changed.',
   verified: formatVerified,

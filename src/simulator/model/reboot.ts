@@ -66,6 +66,7 @@ export function cutPower(world: World, member: SimulatedMember): void {
 
 function powerOff(world: World, member: SimulatedMember): void {
   member.power = 'off';
+  member.host.timers = [];
   delete member.isShutdownUnitActive;
   stopSockets(member);
   Object.assign(member.unit, { active: 'inactive', sub: 'dead', mainPid: 0, restarts: 0, stop: null });

@@ -17,7 +17,6 @@ export function isTimerActive(member: SimulatedMember, unit: string): boolean {
 
 /**
  * Applies a systemctl command to a timer. Returns null if the unit is neither an active timer nor a timer file on disk.
- * Enabling has no effect, because a simulated member never reboots.
  */
 export function changeTimer(context: ToolContext, verb: string, unit: string): ToolResult | null {
   const { world, member } = context;

@@ -25,7 +25,7 @@ const EXEMPT_PARTS = {
   'They replace other parts where curl is missing.':
     'autostart-text global-text local-text records-text resources-text waitready curl-blocked',
   'They only add details to a finding, or explain why a daemon is down.':
-    'cohort-due disk installed no-lxcfs staged store-timer unit-later uptime versions',
+    'cohort-due disk installed no-lxcfs staged store-timer store-timer-state unit-later uptime versions',
   'No recording has it. test/domain/partitions.test.ts has the case.': 'connectivity',
   'They hold the same facts as the parts api, cluster.crt and snap.': 'api-fields certificate packaging',
 };

@@ -31,6 +31,12 @@ describe('store.access', () => {
   ])('parses %j', (content, expected) => {
     expect(parseStoreBlock(parts(content))).toEqual(expected);
   });
+
+  test('has no deadline while the timer is stopped', () => {
+    const state = parts({ 'store-timer-state': 'inactive\n' }, 3);
+    const all = new Map([...parts({ store: 'offline\n', 'store-timer': timer }), ...state]);
+    expect(parseStoreBlock(all)).toEqual({ opensAt: null, isKeptByUpgrade: true });
+  });
 });
 
 describe('snap list', () => {

@@ -71,10 +71,8 @@ test.each([
   const stores = await onEach(
     'echo $(snap get system store.access 2>/dev/null) $(systemctl is-active lockstep-store.timer)',
   );
-  // A blocked snap store always has its unblock timer. If all members are upgraded, the block depends on whether LXD
-  // was ready.
-  const allowed = { 0: ['inactive'], 1: ['offline active'], 2: ['offline active'], 3: ['inactive', 'offline active'] }[
-    installed
-  ];
+  // No timer is left running. If all members are upgraded, the block depends on whether LXD was ready.
+  const [open, blocked] = ['inactive', 'offline inactive'];
+  const allowed = { 0: [open], 1: [blocked], 2: [blocked], 3: [open, blocked] }[installed];
   for (const store of stores) expect(allowed).toContain(store);
 });

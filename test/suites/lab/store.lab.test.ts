@@ -107,6 +107,32 @@ test('downgrades, upgrades although Lockstep is killed, rolls back, and accepts 
   );
 });
 
+test('a pause and an abort stop the timers, and the upgrade that status offers unblocks the store', async () => {
+  expectSucceeded(await type('upgrade lab --to 501', ...APPROVE));
+  const readStores = () => onEach('echo $(snap get system store.access) $(systemctl is-active lockstep-store.timer)');
+  const held = await holdConsole(asAlice('upgrade lab', ...APPROVE), {
+    failpoint: 'after-outcome',
+    step: 'check-upgraded',
+  });
+  expect(await readStores()).toEqual(ALL.map(() => 'offline active'));
+  await onEach('rm /var/lib/lockstep/upgrade/lxd_502.snap');
+  const { run, state } = requireLastData(await held.release(), 'run');
+  expect([state, await readStores()]).toEqual(['paused', ALL.map(() => 'offline inactive')]);
+
+  const resumed = await holdConsole(asAlice(`resume ${run} retry`), { failpoint: 'before-intent' });
+  expect(await readStores()).toEqual(ALL.map(() => 'offline active'));
+  expect(requireLastData(await resumed.release(), 'run').state).toBe('paused');
+
+  expect(requireLastData(await type('abort'), 'run').state).toBe('aborted');
+  expect(await readStores()).toEqual(ALL.map(() => 'offline inactive'));
+  expect(await onEach('find /etc/systemd/system -type l -name "lockstep*"')).toEqual(['', '', '']);
+  const { findings, remediation } = requireLastData(await type('status lab'), 'status');
+  expect(findings).toContainEqual(expect.objectContaining({ kind: 'store-closed', severity: 'warning', members: ALL }));
+  expect(remediation.map(({ instructions }) => instructions).join()).toContain('upgrade lab --to 502');
+  expectSucceeded(await type('upgrade lab --to 502', ...APPROVE));
+  await expectRevision('502');
+});
+
 test('recovers a downgraded member without the store, and refuses a revision that would have to be downloaded', async () => {
   await reachScenario(lab, 'downgraded-one');
   await onEach("sed -i -E 's/^[0-9.]+ (store\\.)/127.0.0.1 \\1/' /etc/hosts; systemctl restart snapd");

@@ -149,7 +149,7 @@ describe('interruptions', () => {
 
     await lab.powerOn('m3');
     const store = 'echo $(snap get system store.access) $(systemctl is-active lockstep-store.timer)';
-    expect(await lab.must('m3', store)).toBe('offline active');
+    expect(await lab.must('m3', store)).toBe('offline inactive');
     const again = await runConsole(consoleOptions('alice', `resume ${run} retry`));
     expect(requireLastData(again, 'run').state, formatConsoleResult(again)).toBe('paused');
     expectExplained(data, { code: 'instances-ended', member: 'm3', ended: 1, all: 1 });

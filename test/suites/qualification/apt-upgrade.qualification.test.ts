@@ -367,8 +367,17 @@ describe("Debian's Incus 6.0", () => {
     expect(show(await type('upgrade lab'))).toContain('Possible only until the last member is upgraded');
     const held = await hold({ failpoint: 'after-outcome', step: 'install-staged' }, ...APPROVE);
     await onEach('rm /var/cache/lockstep-apt/archives/incus-client_*.deb');
-    expectState(await held.release(), 'paused');
+    const readTimers = async () =>
+      (await onEach('systemctl is-active lockstep-upgrade.timer; true')).toSorted().join(' ');
+    expect(await readTimers()).toBe('active active inactive');
+    const paused = await held.release();
+    expectState(paused, 'paused');
+    expect(await readTimers()).toBe('inactive inactive inactive');
+    const resumed = await hold({ failpoint: 'before-intent' }, `resume ${requireLastData(paused, 'run').run} retry`);
+    expect(await readTimers()).toBe('active active inactive');
+    expectState(await resumed.release(), 'paused');
     const aborted = await type('abort');
+    expect(await readTimers()).toBe('inactive inactive inactive');
     expectState(
       await type(findShownCommand(aborted, new RegExp(`upgrade lab --to ${before.replace('+', '\\+')}`)), ...APPROVE),
       'succeeded',

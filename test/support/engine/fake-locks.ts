@@ -14,12 +14,15 @@ export interface FakeLocks {
   /** The members that cannot write a new lock. */
   readonly unwritable: Set<string>;
   readonly asked: string[];
+  /** When the upgrade's timer fires on each member that was told to set it, or null if it was stopped. */
+  readonly timers: Map<string, number | null>;
   /** Whether the member's lock allows the call, as `require_lock` decides on a real member. */
   permits(member: string, call: FakeCall): boolean;
   of(installation: string): LeaseClient;
 }
 
 const LEASE_TTL_MS = 1_800_000;
+const TIMER_MS = 1_800_000;
 
 export function createFakeLocks(clock: Clock): FakeLocks {
   const world: Omit<FakeLocks, 'of' | 'permits'> = {
@@ -27,6 +30,7 @@ export function createFakeLocks(clock: Clock): FakeLocks {
     silent: new Set(),
     unwritable: new Set(),
     asked: [],
+    timers: new Map(),
   };
   return {
     ...world,
@@ -106,9 +110,14 @@ export function createFakeLocks(clock: Clock): FakeLocks {
         world.asked.push(`prune ${runs.join(' ')}`);
         return [];
       },
+      async setTimers(_cluster, members, _run, action) {
+        const reachable = members.filter((name) => !world.silent.has(name));
+        for (const name of reachable) world.timers.set(name, action === 'stop' ? null : clock.nowMs() + TIMER_MS);
+        return members.filter((name) => !reachable.includes(name));
+      },
       async release(_cluster, members, run) {
         world.asked.push(`drop ${installation} ${run}`);
-        for (const name of members)
+        for (const name of members.filter((one) => !world.silent.has(one)))
           if (world.held.get(name)?.owner === `${installation} ${run}`) world.held.delete(name);
         return [];
       },

@@ -32,14 +32,15 @@ if [ -n "$SYSTEMD_OFFLINE" ]; then
   esac
   exit 0
 fi
+[ "$*" != 'stop lockstep-upgrade.timer' ] || rm -f "$LOCKSTEP_ROOT/timer"
 [ "$1" != restart ] || ln -f "$LOCKSTEP_ROOT/${DAEMON}" "$LOCKSTEP_ROOT/${DAEMON} (deleted)"
 exec "$LOCKSTEP_ROOT/online/systemctl" "$@"
 `;
 
-/** Runs a unit's command to its end. A timer never fires. */
+/** Runs a unit's command to its end. A timer never fires, and is the file `timer`. */
 const SYSTEMD_RUN = `#!/bin/sh
 while [ "$1" != sh ]; do
-  case $1 in --on-active=*) exit 0 ;; esac
+  case $1 in --on-active=*) : >"$LOCKSTEP_ROOT/timer"; exit 0 ;; esac
   shift
 done
 "$@" >/dev/null 2>&1

@@ -120,23 +120,26 @@ const UNBLOCK_GRACE_MS = 5 * 60_000;
 function checkSnapStoreBlocked(context: DiagnosisContext): readonly Finding[] {
   const affected = context.reached.flatMap((node) => {
     if (node.facts.storeClosed === undefined) return [];
-    const { opensAt } = node.facts.storeClosed;
-    return [
-      { ...node, opensAt, isOverdue: opensAt !== null && getMemberTime(node.observation) > opensAt + UNBLOCK_GRACE_MS },
-    ];
+    const { opensAt, isKeptByUpgrade = false } = node.facts.storeClosed;
+    const isOverdue = opensAt !== null && getMemberTime(node.observation) > opensAt + UNBLOCK_GRACE_MS;
+    return [{ ...node, opensAt, isOverdue, isKeptByUpgrade }];
   });
-  return groupBy(affected, ({ opensAt, isOverdue }) => `${opensAt === null} ${isOverdue}`).map((group) => {
-    const deadlines = group.flatMap(({ opensAt }) => opensAt ?? []);
-    const isOverdue = group.some((node) => node.isOverdue);
-    const params = { opensAt: deadlines.length === 0 ? null : Math.min(...deadlines), isOverdue };
-    return createFinding(
-      { kind: 'store-closed', members: memberNames(group), says: params },
-      {
-        severity: isOverdue ? 'warning' : 'info',
-        evidence: group.map((node) => snapEvidence(node, { shows: 'store-closed', access: 'offline' })),
-      },
-    );
-  });
+  return groupBy(affected, (node) => `${node.opensAt === null} ${node.isOverdue} ${node.isKeptByUpgrade}`).map(
+    (group) => {
+      const deadlines = group.flatMap(({ opensAt }) => opensAt ?? []);
+      const isOverdue = group.some((node) => node.isOverdue);
+      const isKeptByUpgrade = group.some((node) => node.isKeptByUpgrade);
+      const opensAt = deadlines.length === 0 ? null : Math.min(...deadlines);
+      const params = { opensAt, isOverdue, ...(isKeptByUpgrade && { isKeptByUpgrade }) };
+      return createFinding(
+        { kind: 'store-closed', members: memberNames(group), says: params },
+        {
+          severity: isOverdue || isKeptByUpgrade ? 'warning' : 'info',
+          evidence: group.map((node) => snapEvidence(node, { shows: 'store-closed', access: 'offline' })),
+        },
+      );
+    },
+  );
 }
 
 function checkRefreshNotHeld(context: DiagnosisContext): readonly Finding[] {

@@ -17,9 +17,9 @@ export interface SnapUpdatesParams {
   'channel-mismatch': { readonly channel: string; readonly release: string; readonly track: string };
   /**
    * Snap store access is blocked. `opensAt` is when Lockstep's timer unblocks it (epoch ms), or null if there is no
-   * timer.
+   * timer. With `isKeptByUpgrade`, an upgrade has blocked it and its timer is stopped.
    */
-  'store-closed': { readonly opensAt: number | null; readonly isOverdue: boolean };
+  'store-closed': { readonly opensAt: number | null; readonly isOverdue: boolean; readonly isKeptByUpgrade?: true };
   'newer-in-channel': {
     /** Null if the name contains characters that are not valid in a channel name. */
     readonly channel: string | null;

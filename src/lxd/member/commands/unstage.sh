@@ -14,7 +14,7 @@ unstage_under_lock() {
   lock_staging_dir
   target_revision=$(first_line "$STAGING_DIR/staged")
   target_revision=${target_revision#revision=}
-  # It is unknown how far the run got, so unblocking the snap store is left to the systemd timer.
+  # It is unknown how far the run got, so the snap store stays blocked.
   keep_store_blocked=yes
   restore_settings "$UNSTAGE_WAIT_S"
   rm -rf "$STAGING_DIR" || failed reason=remove

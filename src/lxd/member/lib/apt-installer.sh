@@ -16,7 +16,8 @@ WRAPPER_DIR="$ROOT/var/lib/dpkg/lockstep-bin"
 RESTART_TIME_FILE="$STAGING_DIR/restarted"
 # Exists if the installer's last attempt had no error.
 SUCCESS_FILE="$STAGING_DIR/succeeded"
-# After this time, a member for which another one waits installs the packages by itself, even if Lockstep is gone.
+# After this time without a restart of the timer, Lockstep counts as gone, and a member for which another one waits
+# installs the packages by itself.
 INSTALLER_DELAY_S=1800
 # dpkg can run a failed script twice, which must fit in the time that install-staged waits.
 SCRIPT_TIMEOUT_S=300
@@ -71,9 +72,13 @@ start_installer() {
     timeout -k 1 30 systemd-run --quiet --collect "--unit=$INSTALLER_UNIT" "$@" sh "$INSTALLER_SCRIPT" "$installer_argument"
 }
 
+restart_installer_timer() {
+  start_installer if-awaited "--on-active=$INSTALLER_DELAY_S" --timer-property=AccuracySec=1
+}
+
 schedule_installer() {
   write_installer || failed reason=write
-  start_installer if-awaited "--on-active=$INSTALLER_DELAY_S" --timer-property=AccuracySec=1
+  restart_installer_timer
 }
 
 # shellcheck disable=SC3013 # dash and BusyBox have -ef, and POSIX has since 2024.

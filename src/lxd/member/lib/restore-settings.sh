@@ -48,7 +48,7 @@ are_member_versions_equal() {
 }
 
 # Unblocks access only if no other member is newer, because LXD would otherwise refresh itself within a minute. If that
-# cannot be verified, or $keep_store_blocked is set, access stays blocked and the timer that unblocks it is restarted.
+# cannot be verified, or $keep_store_blocked is set, access stays blocked until a later upgrade unblocks it.
 # Access that was already blocked before the run stays blocked.
 restore_store_access() {
   [ "$saved_store" = ours ] || return 0
@@ -56,7 +56,7 @@ restore_store_access() {
     timeout -k 1 30 snap unset system store.access && remove_store_timer
   elif ! read_store_access || [ "$store_access" = offline ]; then
     is_store_still_blocked=yes
-    restart_store_timer
+    stop_store_units
   fi
 }
 

@@ -1,10 +1,11 @@
 # Blocks snap store access during an upgrade, so that LXD's automatic self-refresh fails immediately while other members
-# are newer. The setting survives a reboot, so the timer that reverts it is a unit file on disk. The timer removes
-# itself after it fires.
+# are newer. A timer lifts the block if Lockstep stops restarting it. Its unit file marks the block as Lockstep's, also
+# while the timer is stopped. The timer is never enabled: a host that was off cannot know whether the run was paused or
+# aborted in the meantime, so it keeps the block.
 . lib/upgrade-paths.sh
 
 STORE_SERVICE=lockstep-store.service
-# After this time, which is ample for a run, the member unblocks snap store access by itself, even if Lockstep is gone.
+# After this time without a restart of the timer, Lockstep counts as gone.
 STORE_BLOCK_TTL_S=1800
 
 # Sets $store_access to `open`, `offline` or another value of snapd's store.access. Fails if snapd does not answer.
@@ -39,20 +40,18 @@ write_unit_file() {
 
 # The service unblocks access and then removes both units.
 write_store_service() {
-  unit_command="snap unset system store.access && systemctl disable $STORE_TIMER && systemctl stop $STORE_TIMER"
+  unit_command="snap unset system store.access && systemctl stop $STORE_TIMER"
   unit_command="$unit_command && rm -f '$UNIT_DIR/$STORE_TIMER' '$UNIT_DIR/$STORE_SERVICE' && systemctl daemon-reload"
   write_unit_file "$STORE_SERVICE" \
     '[Unit]' 'Description=Reopen the snap store after a Lockstep upgrade' 'After=snapd.service' \
     '[Service]' "ExecStart=/bin/sh -c \"$unit_command\"" 'Restart=on-failure' 'RestartSec=30'
 }
 
-# write_store_timer DEADLINE: Persistent handles a deadline that passed while the host was off, and OnActiveSec handles
-# a clock that was set back.
+# write_store_timer DEADLINE: OnActiveSec handles a clock that was set back.
 write_store_timer() {
   write_unit_file "$STORE_TIMER" \
     '[Unit]' 'Description=Deadline for the snap store that Lockstep closed' \
-    '[Timer]' "OnCalendar=$1" 'Persistent=true' "OnActiveSec=$STORE_BLOCK_TTL_S" 'AccuracySec=1' \
-    '[Install]' 'WantedBy=timers.target'
+    '[Timer]' "OnCalendar=$1" "OnActiveSec=$STORE_BLOCK_TTL_S" 'AccuracySec=1'
 }
 
 restart_store_timer() {
@@ -61,7 +60,7 @@ restart_store_timer() {
     mkdir -p "$UNIT_DIR" &&
     write_store_service &&
     write_store_timer "$store_deadline" &&
-    timeout -k 1 60 systemctl enable --quiet "$STORE_TIMER" &&
+    timeout -k 1 60 systemctl daemon-reload &&
     timeout -k 1 20 systemctl start "$STORE_TIMER" &&
     sync -f "$UNIT_DIR"
 }
@@ -69,7 +68,5 @@ restart_store_timer() {
 remove_store_timer() {
   stop_store_units || return 1
   [ -e "$UNIT_DIR/$STORE_TIMER" ] || return 0
-  timeout -k 1 20 systemctl disable --quiet --no-reload "$STORE_TIMER" &&
-    rm -f "$UNIT_DIR/$STORE_TIMER" "$UNIT_DIR/$STORE_SERVICE" &&
-    timeout -k 1 60 systemctl daemon-reload
+  rm -f "$UNIT_DIR/$STORE_TIMER" "$UNIT_DIR/$STORE_SERVICE" && timeout -k 1 60 systemctl daemon-reload
 }

@@ -4,6 +4,6 @@
 STAGING_DIR="$ROOT/var/lib/lockstep/upgrade"
 # Holds the snap's cohort key while it cannot be restored. It outlives the staging directory.
 COHORT_FILE="$ROOT/var/lib/lockstep/cohort"
-# The systemd timer that unblocks snap store access after an upgrade has blocked it.
+# The systemd timer that unblocks snap store access if Lockstep disappears during an upgrade.
 STORE_TIMER=lockstep-store.timer
 UNIT_DIR="$ROOT/etc/systemd/system"

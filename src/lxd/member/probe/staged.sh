@@ -4,7 +4,10 @@
 . probe/frame.sh
 
 collect_staged() {
-  if [ -f "$UNIT_DIR/$STORE_TIMER" ]; then capture_part store-timer 2 head -c 4096 "$UNIT_DIR/$STORE_TIMER"; fi
+  if [ -f "$UNIT_DIR/$STORE_TIMER" ]; then
+    capture_part store-timer 2 head -c 4096 "$UNIT_DIR/$STORE_TIMER"
+    capture_part store-timer-state 2 systemctl is-active "$STORE_TIMER"
+  fi
   # Only the file's existence is reported, not the cohort key in it.
   if [ -f "$COHORT_FILE" ]; then capture_part cohort-due 2 head -c 0 "$COHORT_FILE"; fi
   [ -f "$STAGING_DIR/staged" ] || return 0

@@ -13,7 +13,7 @@ import { listCorpusScenes, SIMULATED_SCENES } from './scenes.ts';
 import { INFALLIBLE_PARTS, PROBE_BREAKS } from './silences.ts';
 
 const EXEMPT_PARTS = {
-  'Only their presence is read.': 'cohort-due curl-blocked disk store-timer',
+  'Only their presence is read.': 'cohort-due curl-blocked disk store-timer store-timer-state',
   'No recording has them. They replace the parts autostart, records and resources where curl is missing.':
     'autostart-text records-text resources-text',
   'It holds the fields of the part api, and has no exit code of its own.': 'api-fields',

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { diagnose } from '../../../../src/advice/triage.ts';
 import { formatFindingTitle } from '../../../../src/advice/finding-advice.ts';
-import { NOW, buildObservation, threeMemberSpecs } from '../../../support/observation/observation.ts';
+import { NOW, buildObservation, threeMemberSpecs, UNREACHABLE } from '../../../support/observation/observation.ts';
 import { RELEASES } from '../../../support/observation/releases.ts';
 import { SNAP_LXD } from '../../../../src/domain/observation/packaging.ts';
 
@@ -23,6 +23,27 @@ test.each([
   const [finding, ...others] = diagnoseMembers({}, { m2: storeBlocked(opensAt) });
   expect([finding, others]).toMatchObject([{ kind: 'store-closed', members: ['m2'], severity }, []]);
   expect(formatFindingTitle(finding, SNAP_LXD)).toContain(expected);
+});
+
+test.each([
+  ['equal versions', {}, 'unblock-store'],
+  ['different versions', { m1: { build: '5.21.4', daemon: 'waiting' } }, 'change-version'],
+  ['a member whose version is unknown', { m1: { reach: UNREACHABLE } }, 'change-version'],
+])('warns of the block that an unfinished upgrade has left, with %s', (_name, overrides, action) => {
+  const kept = { facts: { storeClosed: { opensAt: null, isKeptByUpgrade: true } } };
+  const members = threeMemberSpecs({ build: '5.21.3' }, { ...overrides, m2: kept });
+  const { findings, remediation } = diagnose(buildObservation({ members }), RELEASES);
+  expect(findings.find(({ kind }) => kind === 'store-closed')).toMatchObject({ members: ['m2'], severity: 'warning' });
+  const steps = remediation.filter((step) => step.findings.some(({ kind }) => kind === 'store-closed'));
+  expect(steps).toMatchObject([{ action }]);
+});
+
+test('advises no snap refresh that the block of an unfinished upgrade would prevent', () => {
+  const facts = { storeClosed: { opensAt: null, isKeptByUpgrade: true } };
+  const members = threeMemberSpecs({ build: '5.21.3', facts }, { m1: { build: '5.21.4', daemon: 'waiting', facts } });
+  expect(diagnose(buildObservation({ members }), RELEASES).remediation).toMatchObject([
+    { commands: [], lockstep: { command: { name: 'upgrade', options: { to: '38767' } } } },
+  ]);
 });
 
 test('does not predict an automatic refresh on a member with blocked snap store access', () => {
