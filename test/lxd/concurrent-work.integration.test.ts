@@ -1,111 +1,30 @@
-/** An evacuation, a restore and the settle time while users work. The errors and events are those of real daemons. */
-import { readFileSync } from 'node:fs';
+/**
+ * An evacuation, a restore and the settle time while users work. The errors and events are those of real daemons: the snap
+ * has the dialect of current LXD, and Incus the older one.
+ */
+import { existsSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import type { StepParams } from '../../src/domain/plan/step-kinds.ts';
-import { buildCheckCall, buildStepCall } from '../../src/lxd/compile.ts';
+import {
+  COPY,
+  CURRENT_LXD,
+  EVACUATE,
+  type Files,
+  LXD_5_0_AND_INCUS,
+  playStory,
+  RESTORE,
+  type Story,
+} from '../support/member/busy-daemon.ts';
 import { describeEachPackaging, RUN } from '../support/member/step-members.ts';
 
-const EVACUATE: StepParams = { kind: 'evacuate', run: RUN, waitS: 60 };
-const RESTORE: StepParams = { kind: 'restore', run: RUN, waitS: 60 };
 const SETTLE: StepParams = { kind: 'settle', run: RUN, settleS: 1 };
-const COPY = 'lxd-move-of-0f0e0d0c-0000-4000-8000-000000000001';
 const NOT_FOUND = 'Failed to get instance "gone": Instance not found';
 const BROKEN_TRANSFER =
   'Failed to migrate instance: Got error reading migration source: websocket: close 1000 (normal)';
 
-/**
- * A daemon whose instances are files with `PLACE POWER STATUS_CODE LAST_START EPHEMERAL`. The Nth evacuation or restore
- * runs the script `request.N`, and every other request that changes something is appended to `changes`.
- */
-const LXD = String.raw`#!/bin/sh
-cd "$LOCKSTEP_ROOT/lxd" || exit 1
-put() { name=$1; shift; echo "$*" >"instances/$name"; }
-hex() { printf %s "$1" | od -An -tx1 | tr -d ' \n' | tr a-f A-F; }
-rows() { echo "{\"metadata\":{\"Results\":[{\"rows\":[$1]}]}}"; }
-accept() { echo '{"metadata":{"id":"00000000-0000-4000-8000-000000000001"}}'; }
-progress() { printf '{"description":"Restoring cluster member","progress":"%s \\"%s\\" in project \\"default\\""}\n' "$1" "$2" >>events; }
-event() { echo "{\"description\":\"$1 instance\",\"id\":\"$1\",\"instances\":[\"/1.0/instances/$2\"],\"status\":\"$3\"}" >>events; }
-operation() { event "$1" "$2" Pending; event "$1" "$2" Success; }
-for url; do :; done
-case $* in
-  *http_code*) printf 200 ;;
-  *'FROM nodes WHERE'*) rows "[\"state:$(cat state)\"]" ;;
-  *'COUNT(*) FROM instances_config'*) rows '[1]' ;;
-  */internal/sql)
-    rows "$(for name in $(ls instances); do
-      read -r place power _ <"instances/$name"
-      echo "[\"$place:$power:$(hex default):$(hex "$name"):$name\"]"
-    done | paste -sd,)"
-    ;;
-  */1.0/cluster/members/*/state)
-    until [ -e monitoring ]; do /bin/sleep 0.01; done
-    echo >>requests
-    : >error
-    echo '{"description":"Restoring cluster member","status":"Pending"}' >events
-    . "./request.$(wc -l <requests)"
-    accept
-    ;;
-  */wait*) echo "{\"error\":\"$(sed 's/"/\\"/g' error)\",\"metadata\":{}}" ;;
-  */1.0/operations*) echo '{"metadata":{}}' ;;
-  */1.0/instances/*)
-    name=$(/usr/bin/printf "$(echo "$url" | sed -E 's,.*/instances/([^/?]*).*,\1,; s/%/\\x/g')")
-    [ ! -e "reading.$name" ] || . "./reading.$name"
-    [ -e "instances/$name" ] || { echo '{"error":"Instance not found"}'; exit; }
-    read -r place power code start ephemeral <"instances/$name"
-    case $* in
-      *'-X GET'*) echo "{\"metadata\":{\"status_code\":$code,\"last_used_at\":\"$start\",\"ephemeral\":$(echo "$ephemeral" | grep . || echo false)}}"; exit ;;
-      *RUNNING*) change=record && put "$name" "$place" on "$code" "$start" ;;
-      *STOPPED*) change=clear && put "$name" "$place" off "$code" "$start" ;;
-      *'-X DELETE'*) change=delete && rm "instances/$name" ;;
-      *'"start"'*) change=start && put "$name" "$place" on 103 ;;
-      *'"stop"'*) change=stop && put "$name" "$place" off 102 ;;
-    esac
-    echo "$change $name" >>changes
-    : >error
-    accept
-    ;;
-  *) echo '{"metadata":{"environment":{"server_name":"m1"}}}' ;;
-esac
-`;
-
-const MONITOR = `#!/bin/sh
-cd "$LOCKSTEP_ROOT/lxd" || exit 1
-trap 'cat events; rm monitoring; exit' TERM
-touch monitoring
-while :; do /bin/sleep 0.02; done
-`;
-
-interface Story {
-  readonly step: StepParams;
-  readonly instances: Readonly<Record<string, string>>;
-  /** What happens during each request, and LXD's error if it fails. */
-  readonly requests: readonly (readonly [script: string, error?: string])[];
-}
-
-describeEachPackaging(({ members, pkg }) => {
-  function play({ step, instances, requests }: Story, files: Readonly<Record<string, string>> = {}) {
-    const root = members.serving();
-    const [before, after] = step.kind === 'evacuate' ? [0, 2] : [2, 0];
-    root.standIn('curl', LXD);
-    root.standIn(pkg.client, MONITOR);
-    for (const [name, text] of Object.entries({ state: `${before}\n`, changes: '', ...files }))
-      root.put(`lxd/${name}`, text);
-    for (const [name, line] of Object.entries(instances)) root.put(`lxd/instances/${name}`, `${line}\n`);
-    for (const [index, [script, error]] of requests.entries()) {
-      const end = error === undefined ? `echo ${after} >state` : `echo '${error}' >error`;
-      root.put(`lxd/request.${index + 1}`, `${script}\n${end}\n`);
-    }
-    // Like the engine, this sends the step once and then polls its check.
-    const run = (next: StepParams) => {
-      let output = root.call(buildStepCall({ call: next, timeoutMs: 60_000 })).stdout.toString();
-      while (/status=(?:waiting|unknown)/.test(output))
-        output = root.call(buildCheckCall({ call: next })).stdout.toString();
-      const values = [...output.matchAll(/ ([\w-]+)=(\S+)/g)].map(([, key, value]) => [key, value]);
-      const changes = readFileSync(root.at('lxd/changes'), 'utf8').split('\n').filter(Boolean);
-      return { ...Object.fromEntries(values), changes };
-    };
-    return { result: run(step), run, root };
-  }
+describeEachPackaging((suite) => {
+  const dialect = suite.pkg.hasSnapd ? CURRENT_LXD : LXD_5_0_AND_INCUS;
+  const play = (story: Story, files?: Files) => playStory(suite, dialect, story, files);
 
   test('an instance that a user stops or deletes during an evacuation stays so', () => {
     const { result } = play({
@@ -232,8 +151,8 @@ describeEachPackaging(({ members, pkg }) => {
       step: RESTORE,
       instances: { db: 'away moving 103' },
       requests: [
-        ['progress Stopping db; put db away off 102', 'Failed to stop instance "db": The instance is already stopped'],
-        ['put db here off 102'],
+        ['progress Stopping db; put db away off 102', `${dialect.stopError} "db": The instance is already stopped`],
+        ['relocate db here'],
       ],
     });
     expect(result).toMatchObject({ status: 'done', requests: '2', changed: 'db', changes: [] });
@@ -310,7 +229,7 @@ describeEachPackaging(({ members, pkg }) => {
     ['before LXD got there', 'operation Stopping db; progress Migrating db', ['stop db']],
     ['as LXD got there', 'event Stopping db Pending; progress Stopping db; event Stopping db Success', ['stop db']],
     ['and started again', 'operation Stopping db; operation Starting db; progress Stopping db', []],
-    ['by LXD itself', 'progress Migrating db; progress Stopping db; operation Stopping db', []],
+    ['while LXD stopped it', 'progress Stopping db; operation Stopping db', ['stop db']],
   ])('an instance that was stopped %s has the state that its user wants', (_, script, changes) => {
     const { result } = play({
       step: EVACUATE,
@@ -320,9 +239,25 @@ describeEachPackaging(({ members, pkg }) => {
     expect(result).toMatchObject({ status: 'done', changes });
   });
 
-  test("an evacuation's record does not make the restore start an instance that a user was stopping", () => {
-    const script = 'event Stopping db Pending; progress Stopping db; event Stopping db Success; put db here on 102';
-    const { result } = play({ step: EVACUATE, instances: { db: 'here on 103' }, requests: [[script]] });
+  test("a restore's own stop is not taken for a user's", () => {
+    const script = 'progress Migrating db; progress Stopping db; operation Stopping db; progress Starting db';
+    const { result } = play({
+      step: RESTORE,
+      instances: { db: 'away moving 103' },
+      requests: [[`${script}; put db here on 103`]],
+    });
+    expect(result).toEqual({ status: 'done', changes: [] });
+  });
+
+  test.each([
+    ['before', 'event Stopping db Pending; progress Stopping db; event Stopping db Success'],
+    ['after', 'progress Stopping db; operation Stopping db'],
+  ])("the restore does not start an instance whose user's stop began just %s the evacuation's", (_, script) => {
+    const { result } = play({
+      step: EVACUATE,
+      instances: { db: 'here on 103' },
+      requests: [[`${script}; put db here on 102`]],
+    });
     expect(result).toEqual({ status: 'done', changed: 'db', changes: ['clear db'] });
   });
 
@@ -336,13 +271,71 @@ describeEachPackaging(({ members, pkg }) => {
     expect(run(RESTORE)).toEqual({ status: 'done', changed: 'db', changes: ['clear db'] });
   });
 
-  test('a failed restore names the instance that a user has frozen', () => {
+  test("a user's restart just after the restore is no stray process", () => {
+    const { result } = play(
+      { step: RESTORE, instances: { db: 'away moving 103 1' }, requests: [['put db here on 102 2; touch restarting']] },
+      { 'reading.db': 'if [ -e seen ]; then put db here on 103 3; elif [ -e restarting ]; then touch seen; fi' },
+    );
+    expect(result).toEqual({ status: 'done', changes: [] });
+  });
+
+  test("a user's stop is recognized by an operation that begins as in LXD 6.7", () => {
+    const { result } = playStory(
+      suite,
+      { ...dialect, firstStatus: 'Operation created' },
+      {
+        step: EVACUATE,
+        instances: { db: 'here on 103' },
+        requests: [['operation Stopping db; progress Stopping db; put db here on 102']],
+      },
+    );
+    expect(result).toEqual({ status: 'done', changed: 'db', changes: ['clear db'] });
+  });
+
+  test('events that begin with the progress of a request do not count as complete', () => {
     const { result } = play({
       step: RESTORE,
-      instances: { db: 'away moving 110', web: 'away moving 103' },
-      requests: [['', 'Instance must be stopped to be moved statelessly']],
+      instances: { db: 'away moving 103', web: 'away moving 103' },
+      requests: [[': >events; progress Migrating web; put db away off 102', NOT_FOUND], ['']],
     });
-    expect(result).toMatchObject({ status: 'failed', reason: 'frozen-away', frozen: 'db', changes: [] });
+    expect(result).toMatchObject({ status: 'failed', reason: 'restore-failed', stopped: 'db', changes: [] });
+  });
+
+  test.each([
+    ['an evacuation', EVACUATE, 'here on', 'frozen'],
+    ['a restore', RESTORE, 'away moving', 'frozen-away'],
+  ])('%s that would start a frozen instance fails before its request', (_, step, record, reason) => {
+    const { result, root } = play({ step, instances: { db: `${record} 110`, web: `${record} 103` }, requests: [['']] });
+    expect(result).toEqual({ status: 'failed', reason, frozen: 'db', changes: [] });
+    expect(existsSync(root.at('lxd/requests'))).toBe(false);
+  });
+
+  test('an instance that is frozen only for a snapshot is evacuated', () => {
+    const { result } = play(
+      { step: EVACUATE, instances: { db: 'here on 110' }, requests: [['rm reading.db; put db here on 102']] },
+      { 'reading.db': '[ ! -e seen ] || put db here on 103; touch seen' },
+    );
+    expect(result).toEqual({ status: 'done', stopped: 'db', changes: [] });
+  });
+
+  test('an instance that is frozen during the evacuation is not left for the restore to start', () => {
+    const script = 'operation Freezing db; progress Stopping db; put db here on 102';
+    const { result } = play({ step: EVACUATE, instances: { db: 'here on 103' }, requests: [[script]] });
+    expect(result).toEqual({ status: 'done', changed: 'db', changes: ['clear db'] });
+  });
+
+  test('an instance that starts late and is frozen is not stopped', () => {
+    const { result } = play({ step: EVACUATE, instances: {}, requests: [['put new here on 110 2']] });
+    expect(result).toEqual({ status: 'failed', reason: 'still-running', running: 'new', changes: [] });
+  });
+
+  test('a restore names the instance that a user freezes during it', () => {
+    const { result } = play({
+      step: RESTORE,
+      instances: { db: 'away moving 103' },
+      requests: [['put db away moving 110', 'Instance must be stopped to be moved statelessly']],
+    });
+    expect(result).toEqual({ status: 'failed', reason: 'frozen-away', frozen: 'db', changes: [] });
   });
 
   test('the settle time accepts a stop and a deletion, but not a death', () => {

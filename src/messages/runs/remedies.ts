@@ -18,6 +18,9 @@ const WAIT = { fix: 'wait for that to finish' };
 
 function getRemedies(pkg: Packaging): Readonly<Record<string, StepRemedy>> {
   const repairResources = { fix: `repair what "${pkg.client} warning list" shows` };
+  const stopOrUnfreeze = {
+    fix: `stop it with "${pkg.client} stop --force", or unfreeze it with "${pkg.client} start"`,
+  };
   return {
     'apt-running': WAIT,
     'ceph-command': { fix: 'repair what "ceph status" shows on the member' },
@@ -34,7 +37,8 @@ function getRemedies(pkg: Packaging): Readonly<Record<string, StepRemedy>> {
     'dpkg-locked': { fix: 'wait for that program to finish' },
     'dpkg-unfinished': { fix: 'repair what "dpkg --audit" lists' },
     'evacuate-stuck': { fix: 'fix the cause', afterAbort: 'restore the member and plan again' },
-    'frozen-away': { fix: `unfreeze it with "${pkg.client} start"` },
+    frozen: stopOrUnfreeze,
+    'frozen-away': stopOrUnfreeze,
     'has-leader': { afterAbort: 'check the cluster with "status"' },
     'host-answers': { fix: "power the dead member's host off" },
     inhibited: { fix: 'wait for the program that "systemd-inhibit --list" shows to finish' },
@@ -60,6 +64,10 @@ function getRemedies(pkg: Packaging): Readonly<Record<string, StepRemedy>> {
     'still-running': {
       fix: 'move or stop those instances',
       alternative: 'Or abort, restore the member and plan again.',
+    },
+    'volume-left': {
+      fix: `on the target of the move, move the instance's directory out of ${pkg.dataDir}/storage-pools/POOL/containers or virtual-machines, or rename its ZFS or LVM volume`,
+      alternative: 'Keep it until you have checked that the instance has its data.',
     },
     'still-there': { fix: `fix what ${pkg.product}'s log on the member shows` },
     tidying: WAIT,

@@ -193,6 +193,7 @@ const LIST_LABELS: ReadonlyMap<string, string> = new Map([
   ['running', 'Running'],
   ['away', 'Not moved back'],
   ['frozen', 'Frozen'],
+  ['leftover', 'Old volume on this member'],
   ['unmoved', 'Not moved'],
   ['unchanged', 'Not changed'],
   ['resources', 'Unavailable'],

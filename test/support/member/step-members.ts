@@ -89,7 +89,7 @@ export function createStepMembers(pkg: Packaging = SNAP_LXD): StepMembers {
 }
 
 /** The directories are relative to a member's root. */
-interface PackagingSuite {
+export interface PackagingSuite {
   readonly pkg: Packaging;
   readonly members: StepMembers;
   readonly commonDir: string;

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { judgeInstances, type Power } from './users-judge.ts';
+import { type InstanceContents, judgeContents, judgeInstances, type Power } from './users-judge.ts';
 
 test.each<[string, Power[], string[], string[], string[]]>([
   ['runs as it should', ['running'], ['m1'], ['m1'], []],
@@ -20,4 +20,17 @@ test.each<[string, Power[], string[], string[], string[]]>([
 test('a record that no user has made is reported', () => {
   const violations = judgeInstances(new Map(), [{ name: 'lxd-move-of-1', member: 'm1' }], []);
   expect(violations).toMatchObject([{ kind: 'wrong-state', instance: 'lxd-move-of-1' }]);
+});
+
+test.each<[string, Partial<InstanceContents>, string[]]>([
+  ['is as its user left it', {}, []],
+  ['has lost its description', { description: '' }, ['changed']],
+  ['has lost a setting', { config: {} }, ['changed']],
+  ['has a further setting', { config: { 'user.owner': 'ada', 'cluster.evacuate': 'stop' } }, ['changed']],
+  ['has lost its file', { hasData: false }, ['lost']],
+])('the contents of an instance that %s', (_, difference, kinds) => {
+  const contents = { config: { 'user.owner': 'ada' }, hasData: true };
+  const expectations = new Map([['web', { ...contents, descriptions: ['Shop'] }]]);
+  const found = { name: 'web', description: 'Shop', ...contents, ...difference };
+  expect(judgeContents(expectations, [found]).map(({ kind }) => kind)).toEqual(kinds);
 });

@@ -1,9 +1,13 @@
 /** Judges what became of the users' instances, from the members' processes and disks, and the cluster database. */
 import { existsSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import type { Machines } from './machines.ts';
 
 const DATA_DIRECTORIES = ['var/snap/lxd/common/lxd', 'var/lib/lxd', 'var/lib/incus'];
+
+/** The file in an instance to which its user writes its name. */
+export const DATA_FILE = 'root/data';
 
 export type Power = 'running' | 'stopped' | 'absent';
 
@@ -19,8 +23,24 @@ export interface InstanceProcess extends InstanceRecord {
   readonly pid: number;
 }
 
+/** What a user has put into an instance. There are two descriptions after a request whose effect is unknown. */
+export interface Contents {
+  readonly descriptions: readonly string[];
+  readonly config: Readonly<Record<string, string>>;
+  readonly hasData: boolean;
+}
+
+export interface InstanceContents {
+  readonly name: string;
+  readonly description: string;
+  /** Without the keys that the daemon maintains. */
+  readonly config: Readonly<Record<string, string>>;
+  /** Whether its disk on the recorded member has the user's file. */
+  readonly hasData: boolean;
+}
+
 export interface Violation {
-  readonly kind: 'lost' | 'runs-twice' | 'runs-without-record' | 'wrong-state';
+  readonly kind: 'lost' | 'runs-twice' | 'runs-without-record' | 'wrong-state' | 'changed';
   readonly instance: string;
   readonly detail: string;
 }
@@ -50,6 +70,25 @@ export function judgeInstances(
       }),
     );
   return [...findSecondCopies(processes), ...strays, ...differences, ...leftovers];
+}
+
+export function judgeContents(
+  expectations: ReadonlyMap<string, Contents>,
+  instances: readonly InstanceContents[],
+): readonly Violation[] {
+  return instances.flatMap(({ name: instance, description, config, hasData }) => {
+    const expected = expectations.get(instance);
+    if (expected === undefined) return [];
+    const violations: Violation[] = [];
+    if (!expected.descriptions.includes(description)) {
+      violations.push({ kind: 'changed', instance, detail: `has the description "${description}"` });
+    }
+    if (!isDeepStrictEqual(config, expected.config)) {
+      violations.push({ kind: 'changed', instance, detail: `has the configuration ${JSON.stringify(config)}` });
+    }
+    if (expected.hasData && !hasData) violations.push({ kind: 'lost', instance, detail: "lacks its user's file" });
+    return violations;
+  });
 }
 
 export function findSecondCopies(processes: readonly InstanceProcess[]): readonly Violation[] {
@@ -90,13 +129,25 @@ export function findDisks(lab: Machines, instance: string, { orMoving = false } 
   const hasDisk = (pool: string): boolean =>
     existsSync(join(pool, instance, 'rootfs/sbin/init')) ||
     (orMoving && readOr([], () => readdirSync(pool)).some((name) => name.startsWith('lxd-move-of-')));
-  return lab.members
-    .map(({ name }) => name)
-    .filter((member) =>
-      DATA_DIRECTORIES.some((data) =>
-        hasDisk(join(lab.place.dir, member, 'upper', data, 'storage-pools/local/containers')),
-      ),
-    );
+  return lab.members.map(({ name }) => name).filter((member) => listPools(lab, member).some(hasDisk));
+}
+
+function listPools(lab: Machines, member: string): readonly string[] {
+  return DATA_DIRECTORIES.map((data) => join(lab.place.dir, member, 'upper', data, 'storage-pools/local/containers'));
+}
+
+export async function readInstanceContents(lab: Machines, client: readonly string[]): Promise<InstanceContents[]> {
+  const listed: (Omit<InstanceContents, 'hasData'> & { readonly location: string })[] = JSON.parse(
+    await lab.must('m1', `${client.join(' ')} query '/1.0/instances?recursion=1'`),
+  );
+  return listed.map(({ name, description, config, location }) => ({
+    name,
+    description,
+    config: Object.fromEntries(Object.entries(config).filter(([key]) => !/^(?:volatile|image)\./.test(key))),
+    hasData: listPools(lab, location).some(
+      (pool) => readOr('', () => readFileSync(join(pool, name, 'rootfs', DATA_FILE), 'utf8')) === `${name}\n`,
+    ),
+  }));
 }
 
 /** A process can exit, and a member can reboot, while it is read. */

@@ -1,8 +1,9 @@
 # Tells the work of users from that of an evacuation or a restore. The daemons reserve no instance for either, so a
 # user's request can make one fail, and a user can stop, start or delete an instance at any point of it.
+. lib/instance-events.sh
 . lib/maintenance.sh
+. lib/stray-processes.sh
 
-EVENTS_FILE="$MAINTENANCE_DIR/events"
 OPERATIONS_WAIT_SECONDS=30
 INSTANCE_STOP_SECONDS=30
 
@@ -10,7 +11,7 @@ INSTANCE_STOP_SECONDS=30
 list_instance_operations() {
   call_lxd_api 15 GET '/1.0/operations?recursion=1&all-projects=true' || return 1
   instance_operations=$(select_json_in "$lxd_response" 'metadata/*/*' id description status |
-    awk -F '"' '$8 ~ / instance$/ && $12 ~ /^(Running|Pending)$/ { print $4 }')
+    awk -F '"' -v active="$ACTIVE_STATUSES" '$8 ~ / instance$/ && $12 ~ "^(" active ")$" { print $4 }')
 }
 
 # Waits for the operations that are running now, and for no later one, because the cluster may never be idle. The
@@ -34,86 +35,15 @@ list_stopped_instances() {
   scan_stopped_instances "$@"
 }
 
-# A restore stops an instance exactly as a user does, and only its progress messages show which ones it has stopped.
-# This records them in $EVENTS_FILE until descriptor 8 is closed, which also happens if this process is killed.
-start_event_recording() {
-  exec 8>"$EVENTS_FILE" && flock 8 || return 1
-  # shellcheck disable=SC2094 # The file is only locked, not read.
-  (
-    exec 8>&- 9<&-
-    {
-      "$CLIENT" monitor local: --all-projects --type=operation --format=json &
-      flock "$EVENTS_FILE" true
-      kill "$!"
-    } | filter_events >>"$EVENTS_FILE"
-  ) &
-  recorder_pid=$!
-  # The client does not say when it has connected. If it is late, the record lacks the word `begin`.
-  sleep 1
-}
-
-# Sets $events to the recorded words, each between spaces.
-end_event_recording() {
-  exec 8>&-
-  wait "$recorder_pid"
-  events=" $(tr '\n' ' ' <"$EVENTS_FILE")"
-  rm -f "$EVENTS_FILE"
-}
-
-# Events contain the secrets of sessions, so only these words are kept, in this order:
-#
-#   begin                                            the evacuation or restore was created
-#   Stopping:LABEL, Migrating:LABEL, Starting:LABEL  its progress
-#   conflict                                         an instance that it handled had an operation that it never makes
-#   user-stop:LABEL                                  a user stopped such an instance first, and has not started it since
-#   stop:LABEL                                       an operation stopped such an instance at any time
-#
-# LXD announces its own stop or start before it creates an operation for it, so an earlier operation is a user's.
-filter_events() {
-  awk '
-    function read_field(name) {
-      return match($0, "\"" name "\":\"[^\"]*") ? substr($0, RSTART + length(name) + 4, RLENGTH - length(name) - 4) : ""
-    }
-    function to_label(project, name) { return (project == "default" || project == "" ? "" : project "/") name }
-    { description = read_field("description"); status = read_field("status") }
-    description ~ /^(Evacuating|Restoring) cluster member$/ {
-      if (status == "Pending") print "begin"
-      gsub(/\\"/, "|")
-      if (!match($0, /(Stopping|Migrating|Starting) [|][^|]+[|] in project [|][^|]+[|]/)) next
-      split(substr($0, RSTART, RLENGTH), part, / ?[|]/)
-      label = to_label(part[4], part[2])
-      if (phase[label] != part[1]) print part[1] ":" label
-      handled[label] = phase[label] = part[1]
-      if (part[1] != "Migrating") announced[label] = 1
-      next
-    }
-    match($0, /\/1[.]0\/instances\/[A-Za-z0-9-]+/) {
-      name = substr($0, RSTART + 15, RLENGTH - 15)
-      label = to_label(read_field("project"), name)
-      if (description ~ /^(Snapshotting|Restarting|Updating|Backing up|Rebuilding) instance$| snapshot$/) used[label] = 1
-      if (description == "Restarting instance") stop_id[label] = stopped[label] = ""
-      if (description == "Starting instance" && (phase[label] != "Starting" || status == "Failure")) stop_id[label] = stopped[label] = ""
-      if (description != "Stopping instance") next
-      if (status == "Pending" && !(label in announced)) stop_id[label] = read_field("id")
-      if (status == "Pending" && phase[label] == "Starting") stop_id[label] = stopped[label] = ""
-      if (status == "Success" && stop_id[label] == read_field("id")) stopped[label] = 1
-      if (status == "Success") has_stop[label] = 1
-    }
-    END {
-      for (label in used) if (label in handled) print "conflict"
-      for (label in stopped) if (stopped[label] && label in announced) print "user-stop:" label
-      for (label in has_stop) if (label in handled) print "stop:" label
-    }'
-}
-
 # Succeeds if a user's change of an instance explains $request_error. A snapshot or a deletion during a move can leave an
 # error that says nothing, such as a broken transfer, so the events and the records count too.
 is_user_conflict() {
   case $request_error in
     # LXD 5.0 has deleted the original by then.
     *[Rr]ename\ instance*) return 1 ;;
-    *'nstance not found'* | *'Instance is busy'* | *'nstance is already '* | *'Instance is running'*) return 0 ;;
-    *'container is not running'* | *'Target must be different'*) return 0 ;;
+    *'nstance not found'* | *'Instance is busy'* | *'nstance is already '* | *'container is already '*) return 0 ;;
+    *'Instance is running'* | *'must be stopped to be moved'* | *'container is not running'*) return 0 ;;
+    *'Target must be different'* | *'target server is the same'*) return 0 ;;
   esac
   case $events in *' conflict '*) return 0 ;; esac
   is_instance_missing
@@ -122,19 +52,18 @@ is_user_conflict() {
 # Succeeds if an instance that was listed before the request has been deleted, or moved to a member that it does not concern.
 is_instance_missing() {
   list_instance_entries || return 1
+  concerned_entries=$(printf '%s\n' "$instance_entries" | grep -v '^moved:')
   for earlier_place in $places_before; do
-    case $instance_entries in *":${earlier_place%@*}:"*) ;; *) return 0 ;; esac
+    case $concerned_entries in *":${earlier_place%@*}:"*) ;; *) return 0 ;; esac
   done
   return 1
 }
 
 # Succeeds if the failed request has stopped the selected instance and has not started it again.
 is_left_stopped_by_request() {
-  case $request_error in *"to stop instance \\\"${instance_label##*/}\\\""* | *"to stop instance \"${instance_label##*/}\""*) return 1 ;; esac
-  case $request_error in
-    *"nstance \\\"${instance_label##*/}\\\""* | *"nstance \"${instance_label##*/}\""*) is_named=yes ;;
-    *) is_named=no ;;
-  esac
+  # LXD has the second wording from 5.21.5 and 6.6.
+  if is_named_after 'stop instance' || is_named_after 'stopping instance'; then return 1; fi
+  if is_named_after nstance; then is_named=yes; else is_named=no; fi
   case $events in
     *" user-stop:$instance_label "*) return 1 ;;
     *" Starting:$instance_label "*) is_failed_start ;;
@@ -145,20 +74,20 @@ is_left_stopped_by_request() {
   esac
 }
 
+# is_named_after WORDS: succeeds if $request_error has the selected instance's quoted name after these words.
+is_named_after() {
+  case $request_error in *"$1 \\\"${instance_label##*/}\\\""* | *"$1 \"${instance_label##*/}\""*) ;; *) false ;; esac
+}
+
 # An evacuation ends at its first failure, and does not always name the instance. A restore names it, and Incus then goes on.
 is_failed_start() {
-  case $request_error in *'nstance is already '*) return 1 ;; esac
+  case $request_error in *'nstance is already '* | *'container is already '*) return 1 ;; esac
   [ "$is_named" = no ] || return 0
   last_event=${events%% conflict *}
   last_event=${last_event%% user-stop:*}
   last_event=${last_event%% stop:*}
   last_event=${last_event% }
   [ "$state_action:${last_event##* }" = "evacuate:Starting:$instance_label" ]
-}
-
-# record_power RUNNING|STOPPED: records whether the selected instance should run, as an evacuation does after stopping one.
-record_power() {
-  call_lxd_api 30 PATCH "$instance_path$instance_query" "{\"config\":{\"volatile.last_state.power\":\"$1\"}}"
 }
 
 stop_selected_instance() {
@@ -197,12 +126,35 @@ record_lost_stops() {
 }
 
 # Incus can move an instance that a user is just starting, and leaves its process on the old member. Sets $stray_labels to
-# the instances that were moved and started, but are stopped, and records them as stopped, so that nothing starts a second copy.
+# such instances, and records them as stopped, so that nothing starts a second copy. An instance looks the same in the
+# middle of a user's restart, so it counts only if it still does after the running operations.
 find_stray_instances() {
   stray_labels=
+  scan_stray_instances || return 1
+  [ -n "$stray_entries" ] || return 0
+  first_stray_entries="$stray_entries "
+  await_instance_operations
+  scan_stray_instances || return 1
+  for stray_entry in $stray_entries; do
+    case $first_stray_entries in *" $stray_entry "*) select_instance "$stray_entry" ;; *) continue ;; esac
+    read_instance_status || return 1
+    [ "$instance_status" != stopped ] || record_power STOPPED || return 1
+    stray_labels="$stray_labels,$instance_label"
+  done
+}
+
+# Sets $stray_entries to the instances that were moved and started, but are stopped. If a user has moved one from this
+# member, its process is the evidence.
+scan_stray_instances() {
+  stray_entries=
   list_instance_entries || return 1
   for instance_entry in $instance_entries; do
     select_instance "$instance_entry"
+    if [ "$instance_place" = moved ]; then
+      find_instance_process
+      [ -z "$init_pid" ] || stray_entries="$stray_entries $instance_entry"
+      continue
+    fi
     case $instance_power:$places_before in off:* | *" $instance_key@$instance_place "*) continue ;; esac
     case $places_before in *" $instance_key@"*) ;; *) continue ;; esac
     read_instance_status || return 1
@@ -213,8 +165,7 @@ find_stray_instances() {
     case $instance_start in *@1970-* | *@1969-* | *@0001-*) continue ;; esac
     current_power=$(print_current_power) || return 1
     case $current_power in '' | off) continue ;; esac
-    record_power STOPPED || return 1
-    stray_labels="$stray_labels,$instance_label"
+    stray_entries="$stray_entries $instance_entry"
   done
 }
 
@@ -229,37 +180,19 @@ record_left_stopped() {
   done
 }
 
-# LXD 5.0 moves an instance by copying it to a temporary name. Sets $move_copies to the entries of such copies.
-list_move_copies() {
-  list_instance_entries || return 1
-  move_copies=$(printf '%s\n' "$instance_entries" | grep -E '[:/]lxd-move-of-[0-9a-f-]{36}$')
-  [ $? -le 1 ]
-}
-
-# If a user starts an instance while LXD 5.0 copies it, LXD keeps the original and the copy, which blocks every later
-# move of it. This deletes the copy if the original that has its UUID is running.
-delete_needless_copy() {
-  case $request_error in *'delete instance API request: Instance is running') ;; *) return 1 ;; esac
-  copy_uuid=${1##*lxd-move-of-}
-  select_instance "$1"
-  count_rows instances_config "key='volatile.uuid' AND value='$copy_uuid' AND instance_id IN \
-(SELECT id FROM instances WHERE name NOT LIKE 'lxd-move-of-%')" && [ "$row_count" = 1 ] || return 1
-  run_lxd_operation DELETE "$instance_path$instance_query"
-}
-
 # A start that LXD had accepted before an evacuation began can end after it, and LXD evacuates no member twice. Such an
-# instance is stopped like one that cannot be moved, and the restore starts it. Adds their labels to $late_labels.
+# instance is stopped like one that cannot be moved, and the restore starts it. Adds them to $late_labels and $late_keys.
 stop_late_instances() {
   list_instance_entries || return 1
   for instance_entry in $instance_entries; do
     case $instance_entry in here:*) select_instance "$instance_entry" ;; *) continue ;; esac
     read_instance_status || return 1
-    # A stop would delete an ephemeral instance.
-    [ "$instance_status" = running ] && ! is_instance_ephemeral || continue
+    # A stop would delete an ephemeral instance, and the restore would start a frozen one.
+    [ "$instance_status" = running ] && ! is_instance_ephemeral && ! is_instance_frozen || continue
     case $starts_before in *" $(print_instance_start) "*) continue ;; esac
     stop_selected_instance || continue
     record_power RUNNING || return 1
-    late_labels="$late_labels,$instance_label"
+    late_labels="$late_labels,$instance_label" late_keys="$late_keys $instance_key"
   done
 }
 

@@ -88,16 +88,19 @@ read_own_member() {
 # PLACE is `here`, `away` if it was moved from this member, or `other` if it was moved from another one. POWER is `on`
 # if LXD has recorded that it should run, `moving` if an evacuation has also begun to move it, and otherwise `off`.
 # PROJECT and NAME are hexadecimal, and LABEL is for people.
+#
+# An instance whose key is in $followed_keys_sql is also listed, as `moved`, after a user has moved it to a member in service.
 list_instance_entries() {
   instance_entries=$(print_entries "SELECT CASE WHEN hex(n.name)='$own_name_hex' THEN 'here' \
-WHEN hex(o.value)='$own_name_hex' THEN 'away' ELSE 'other' END || ':' || \
+WHEN hex(o.value)='$own_name_hex' THEN 'away' WHEN o.value IS NULL THEN 'moved' ELSE 'other' END || ':' || \
 CASE WHEN s.value IS NOT 'RUNNING' THEN 'off' WHEN o.value IS NULL THEN 'on' ELSE 'moving' END || ':' || \
 $INSTANCE_NAMES_SQL AS entry FROM instances \
 JOIN projects p ON p.id=instances.project_id JOIN nodes n ON n.id=instances.node_id \
 LEFT JOIN instances_config o ON o.instance_id=instances.id AND o.key='volatile.evacuate.origin' \
 LEFT JOIN instances_config s ON s.instance_id=instances.id AND s.key='volatile.last_state.power' \
-WHERE hex(n.name)='$own_name_hex' OR o.value IS NOT NULL ORDER BY p.name, instances.name" \
-    '(here|away|other):[a-z]+:[0-9A-F]+:[0-9A-F]+:[A-Za-z0-9./_-]*')
+WHERE hex(n.name)='$own_name_hex' OR o.value IS NOT NULL \
+OR n.state=0 AND hex(p.name) || ':' || hex(instances.name) IN (${followed_keys_sql:-}) ORDER BY p.name, instances.name" \
+    '(here|away|other|moved):[a-z]+:[0-9A-F]+:[0-9A-F]+:[A-Za-z0-9./_-]*')
 }
 
 # select_instance ENTRY: sets $instance_place, $instance_power, $instance_key and $instance_label, and the two parts of
@@ -125,6 +128,9 @@ set_instance_config() {
   call_lxd_api 30 PATCH "$instance_path$instance_query" \
     "{\"description\":\"$instance_description\",\"config\":{${config_pairs#,}}}"
 }
+
+# record_power RUNNING|STOPPED: records whether the selected instance should run, as an evacuation does after stopping one.
+record_power() { set_instance_config volatile.last_state.power "$1"; }
 
 # Sets $instance_status to `running` or `stopped` for the selected instance, as reported by the member that has it, or to
 # `gone` if it has been deleted or moved since it was listed. A frozen instance counts as running. A start or a stop in

@@ -10,11 +10,16 @@
 #
 # If a user's work makes the request fail, it is sent again, at most $MAX_STATE_REQUESTS times in all. The result then has
 # `requests` and the last `conflict`. `changed` names the instances that users have stopped or moved meanwhile,
-# and `started`, `stopped-again`, `late` and `deleted` those that the step itself has started, stopped or deleted.
+# and `started`, `stopped-again`, `late` and `deleted` those that the step itself has started, stopped or deleted. `ended`
+# names those whose process it has ended, because a user moved them while the restore started them.
 . lib/concurrent-work.sh
 . lib/evacuation-mode.sh
+. lib/left-volumes.sh
+. lib/move-copies.sh
+. lib/stray-processes.sh
 
 MAX_STATE_REQUESTS=5
+EVACUATED_INSTANCES_FILE="$MAINTENANCE_DIR/evacuate.instances"
 
 select_state_files() {
   state_run_file="$MAINTENANCE_DIR/$state_action.run"
@@ -73,6 +78,7 @@ save_state_result() {
   [ -z "$stopped_again_labels" ] || set -- "$@" "$(print_label_value stopped-again "$stopped_again_labels")"
   [ -z "$late_labels" ] || set -- "$@" "$(print_label_value late "$late_labels")"
   [ -z "$deleted_labels" ] || set -- "$@" "$(print_label_value deleted "$deleted_labels")"
+  [ -z "$ended_labels" ] || set -- "$@" "$(print_label_value ended "$ended_labels")"
   printf '%s\n' "$*" >"$state_result_file.new" && mv -f "$state_result_file.new" "$state_result_file"
   exit
 }
@@ -80,7 +86,7 @@ save_state_result() {
 # fail_state_change REASON [key=value]: saves a failure with LXD's error, and names the instances that no longer run.
 fail_state_change() {
   set -- "reason=$1" ${2:+"$2"} ${lxd_error:+"$(print_error_values "$lxd_error")"}
-  if list_stopped_instances "$state_instances_file" 'here away other' && [ -n "$stopped_labels$changed_labels" ]; then
+  if list_stopped_instances "$state_instances_file" 'here away other moved' && [ -n "$stopped_labels$changed_labels" ]; then
     set -- "$@" "$(print_label_value stopped "$stopped_labels$changed_labels")"
   fi
   save_state_result failed "$@"
@@ -91,12 +97,13 @@ read_state_operations() {
   call_lxd_api 40 GET '/1.0/operations?recursion=1' &&
     state_operations=$(select_json_in "$lxd_response" 'metadata/*/*' description status) || return 1
   state_operations=$(printf '%s' "$state_operations" |
-    grep -E '"(Evacuating|Restoring) cluster member","status":"(Running|Pending)"')
+    grep -E "(Evacuating|Restoring) cluster member.,.status.:.($ACTIVE_STATUSES)")
   [ $? -le 1 ]
 }
 
 change_member_state() {
-  request_count=0 is_moved=no started_labels='' stopped_again_labels='' late_labels='' deleted_labels=''
+  request_count=0 is_moved=no started_labels='' stopped_again_labels='' late_labels='' deleted_labels='' ended_labels=''
+  leftover_labels='' late_keys=''
   if [ "$(first_line "$state_unclear_file")" = "$run_id" ]; then was_unclear=yes; else was_unclear=no; fi
   while :; do
     # LXD before 5.21.4 would start a restore during an evacuation.
@@ -104,6 +111,7 @@ change_member_state() {
     [ -z "$state_operations" ] || save_state_result failed reason=maintenance-running
     collect_expected_instances || fail_state_change no-answer
     case $state_action:$is_evacuated in evacuate:no | restore:yes) ;; *) break ;; esac
+    require_none_frozen
     request_state_change && break
     prepare_next_request
   done
@@ -112,21 +120,39 @@ change_member_state() {
   if [ "$state_action" = evacuate ]; then judge_evacuation; else judge_restore; fi
 }
 
+# An evacuation stops a frozen instance like any other and the restore starts it, and LXD 5.0 does both to move one back. A
+# snapshot or a copy can freeze an instance too, so it counts only if it is still frozen after the running operations.
+require_none_frozen() {
+  [ -n "$frozen_labels" ] || return 0
+  first_frozen_labels="$frozen_labels,"
+  await_instance_operations
+  collect_expected_instances || fail_state_change no-answer
+  lasting_labels=
+  for frozen_label in $(printf '%s' "$frozen_labels" | tr , ' '); do
+    case $first_frozen_labels in *",$frozen_label,"*) lasting_labels="$lasting_labels,$frozen_label" ;; esac
+  done
+  [ -n "$lasting_labels" ] || return 0
+  if [ "$state_action" = evacuate ]; then failure_reason=frozen; else failure_reason=frozen-away; fi
+  lxd_error=
+  fail_state_change "$failure_reason" "$(print_label_value frozen "$lasting_labels")"
+}
+
 # Sets $request_error and $events. When it returns, the operations that overlapped with the request have ended too.
 request_state_change() {
   rm -f "$state_stuck_file"
-  list_move_copies || fail_state_change no-answer
+  list_move_copies && list_cluster_copies || fail_state_change no-answer
   copies_before=$move_copies
   echo "$run_id" >"$state_unclear_file" && start_event_recording || save_state_result failed reason=write
   await_instance_operations
   keep_instances_in_place || fail_keeping_in_place
+  if [ "$state_action" = restore ]; then remove_empty_volumes; start_stray_watch; fi
   request_count=$((request_count + 1))
   percent_encode_hex "$own_name_hex"
   run_lxd_operation POST "/1.0/cluster/members/$percent_encoded/state" \
     "{\"action\":\"$state_action\"${state_mode:+,\"mode\":\"$state_mode\"}}"
   state_request_status=$? request_error=$lxd_error is_moved=$is_confirmed
   await_instance_operations
-  end_event_recording
+  if [ "$state_action" = evacuate ]; then end_event_recording; else end_restore_watch; fi
   # If the step goes on, it tries this again and reports a failure.
   revert_mode_overrides
   if ! { find_stray_instances && uphold_user_stops; }; then
@@ -140,8 +166,27 @@ request_state_change() {
     account_for_stops
   fi
   [ -z "$stray_labels" ] || save_state_result failed reason=may-run-elsewhere "$(print_label_value stopped "$stray_labels")"
+  [ "$state_action" = evacuate ] || require_moves_cleared_up
   lxd_error=
   return "$state_request_status"
+}
+
+# Ends the recording of events, and clears up after the moves that have raced with the restore's starts.
+end_restore_watch() {
+  if await_moves_of_own_starts; then have_moves_ended=yes; else have_moves_ended=no; fi
+  end_event_recording
+  finish_stray_watch
+  remove_empty_volumes
+}
+
+# A move that is still in progress could leave a process or a copy behind.
+require_moves_cleared_up() {
+  [ "$have_moves_ended" = yes ] || fail_state_change no-answer
+  delete_foiled_copies "$cluster_copies" "$own_starts"
+  case $? in
+    1) fail_state_change no-answer ;;
+    2) fail_state_change copy-left ;;
+  esac
 }
 
 # fail_mode_change REASON
@@ -194,28 +239,37 @@ fail_request() {
     echo "$run_id" >"$state_stuck_file"
   fi
   lxd_error=$request_error
-  case $state_action:$frozen_away:$request_error in
-    restore:,*'must be stopped to be moved'*) fail_state_change frozen-away "$(print_label_value frozen "$frozen_away")" ;;
+  case $failure_reason:$request_error in
+    *-failed:*'olume already exists on storage'*)
+      fail_state_change volume-left ${leftover_labels:+"$(print_label_value leftover "$leftover_labels")"}
+      ;;
   esac
   fail_state_change "$failure_reason"
 }
 
 # Adds the instances that must run afterward to the run's list, and describes the present in $running_before,
-# $places_before, $starts_before, $has_ephemeral and $frozen_away.
+# $places_before, $starts_before, $has_ephemeral and $frozen_labels.
 collect_expected_instances() {
   expected_keys=$(first_line "$state_instances_file")
-  running_before=' ' places_before=' ' starts_before=' ' has_ephemeral=no frozen_away=''
+  running_before=' ' places_before=' ' starts_before=' ' has_ephemeral=no frozen_labels=''
+  [ "$state_action" = evacuate ] || follow_stopped_instances
   list_instance_entries || return 1
   for instance_entry in $instance_entries; do
     select_instance "$instance_entry"
-    case $state_action:$instance_place in *:here | restore:away) ;; *) continue ;; esac
+    case $state_action:$instance_place:$instance_power in
+      *:here:* | restore:away:*) ;;
+      restore:moved:on) expected_keys="$expected_keys $instance_key"; continue ;;
+      *) continue ;;
+    esac
     read_instance_status || return 1
     [ "$instance_status" != gone ] || continue
     places_before="$places_before$instance_key@$instance_place " starts_before="$starts_before$(print_instance_start) "
     if [ "$instance_status" = running ]; then
       running_before="$running_before$instance_key "
       if is_instance_ephemeral; then has_ephemeral=yes; fi
-      if [ "$instance_place" = away ] && is_instance_frozen; then frozen_away="$frozen_away,$instance_label"; fi
+      case $state_action:$instance_place in
+        evacuate:here | restore:away) if is_instance_frozen; then frozen_labels="$frozen_labels,$instance_label"; fi ;;
+      esac
     fi
     case $instance_label in *lxd-move-of-*) continue ;; esac
     case $instance_status:$instance_place:$instance_power:$state_action:$is_evacuated in
@@ -224,6 +278,15 @@ collect_expected_instances() {
     esac
   done
   printf '%s\n' "$expected_keys" >"$state_instances_file"
+  [ "$state_action" = evacuate ] || follow_stopped_instances
+}
+
+# A user can move an instance that the evacuation has stopped, and LXD's restore then leaves it stopped. This makes
+# list_instance_entries follow the instances that must run again.
+follow_stopped_instances() {
+  followed_keys=$(first_line "$state_instances_file")
+  [ "$is_evacuated" = no ] || followed_keys="$followed_keys $(first_line "$EVACUATED_INSTANCES_FILE")"
+  followed_keys_sql=$(printf '%s' "$followed_keys" | grep -oE '[0-9A-F]+:[0-9A-F]+' | sort -u | sed "s/.*/'&'/" | paste -sd ,)
 }
 
 # LXD records an instance whose start has failed as stopped, and the next attempt would take that for a user's stop.
@@ -260,6 +323,8 @@ require_instances_running() {
 judge_evacuation() {
   [ "$is_evacuated" = yes ] || fail_state_change evacuate-failed
   stop_late_instances && list_running_here || fail_state_change no-answer
+  expected_keys=$(first_line "$state_instances_file")
+  printf '%s\n' "$expected_keys$late_keys" >"$state_instances_file"
   [ -z "$running_here" ] || save_state_result failed reason=still-running "$(print_label_value running "$running_here")"
   require_instances_running 'away other'
   changed_elsewhere=$changed_labels
@@ -280,7 +345,8 @@ judge_restore() {
   # If LXD has confirmed that it moved them all, a user has since moved one that still had the mark of its origin.
   [ -z "$away_labels" ] || [ "$is_moved" = yes ] ||
     save_state_result failed reason=still-away "$(print_label_value away "$away_labels")"
-  require_instances_running here
+  require_instances_running 'here moved'
+  rm -f "$EVACUATED_INSTANCES_FILE"
   changed_labels=$changed_labels$away_labels
   save_state_result 'done' ${changed_labels:+"$(print_label_value changed "$changed_labels")"}
 }
