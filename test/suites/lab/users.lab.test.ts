@@ -27,7 +27,7 @@ const ALL = ['m1', 'm2', 'm3'];
 const SEED = Number(process.env['LOCKSTEP_USERS_SEED'] ?? 1);
 const M3_CUT_OFF = listCutLinks({ kind: 'drop', from: ['m3'], to: ['m1', 'm2'], isMutual: true });
 /** By then, each user has launched an instance. */
-const WARM_UP_REQUESTS = 8;
+const WARM_UP_REQUESTS = 16;
 /** A start time has whole minutes, so it comes up to a minute earlier than this. */
 const SCHEDULE_LEAD_MS = 110_000;
 
@@ -118,7 +118,7 @@ describe.each([
 
   test('a rolling reboot succeeds while users work', async () => {
     const reboot = async () => expectSucceeded(await run('reboot lab --include-new-instances'));
-    await withUsers(reboot, { sparesDisplaced: !pkg.hasSnapd });
+    await withUsers(reboot);
     expect(await onEach('journalctl -q -o cat -u systemd-user-sessions.service | grep -c ^Finished')).toEqual([
       '2',
       '2',

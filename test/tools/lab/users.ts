@@ -9,10 +9,14 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { createRandom } from '../matrix/cases.ts';
 import type { Machines } from './machines.ts';
 import {
+  type Contents,
+  DATA_FILE,
   findDisks,
   findSecondCopies,
+  judgeContents,
   judgeInstances,
   type Power,
+  readInstanceContents,
   readInstanceProcesses,
   readInstanceRecords,
   type Violation,
@@ -26,13 +30,25 @@ const MIN_SESSION_S = 4;
 const MAX_SESSION_S = 15;
 const REQUEST_TIMEOUT_S = 90;
 const SAMPLE_INTERVAL_MS = 250;
+const OWNER_KEY = 'user.owner';
 
-type Action = 'launch' | 'start' | 'stop' | 'restart' | 'snapshot' | 'move' | 'delete' | 'exec' | 'list' | 'cluster';
+type Action =
+  | 'launch'
+  | 'describe'
+  | 'write'
+  | 'start'
+  | 'stop'
+  | 'restart'
+  | 'snapshot'
+  | 'move'
+  | 'delete'
+  | 'exec'
+  | 'list';
 
 /** What a user does next with an instance in this state. An action that is listed twice is twice as likely. */
 const CHOICES: Readonly<Record<Power, readonly Action[]>> = {
   absent: ['launch'],
-  running: ['stop', 'stop', 'stop', 'restart', 'restart', 'snapshot', 'exec', 'delete'],
+  running: ['stop', 'stop', 'stop', 'restart', 'restart', 'move', 'snapshot', 'exec', 'delete'],
   stopped: ['start', 'start', 'start', 'move', 'move', 'snapshot', 'exec', 'delete'],
 };
 
@@ -46,7 +62,7 @@ const EFFECTS: Readonly<Partial<Record<Action, { readonly done: Power; readonly 
 };
 
 /** These change nothing, so they must not excuse an instance that something else has stopped or started. */
-const REJECTED = /is switched off|already (?:stopped|running)|(?:isn't|is not) running/;
+const REJECTED = /is switched off|member is evacuated|already (?:stopped|running)|(?:isn't|is not) running/;
 
 export interface UsersOptions {
   readonly seed: number;
@@ -55,11 +71,6 @@ export interface UsersOptions {
    * no part of the snap, as from a workstation.
    */
   readonly connection?: 'shell' | 'remote';
-  /**
-   * Users then start and restart no instance that a restore is going to move back. Incus 6.0 can move an instance that is
-   * just starting, and then leaves its process behind.
-   */
-  readonly sparesDisplaced?: boolean;
   readonly onRequest?: (request: UserRequest) => void;
 }
 
@@ -80,6 +91,11 @@ interface Tools {
   readonly admin: string;
 }
 
+interface ExistingInstances {
+  readonly powers: Map<string, readonly Power[]>;
+  readonly contents: Map<string, Contents>;
+}
+
 export async function startUsers(lab: Machines, options: UsersOptions): Promise<Users> {
   if (lab.kind !== 'real') throw new Error('users need real members; start them with: npm run lab real');
   const tools = await setUpTools(lab, options);
@@ -89,7 +105,13 @@ export async function startUsers(lab: Machines, options: UsersOptions): Promise<
     name,
     [running.includes(name) ? 'running' : 'stopped'],
   ]);
-  return new Users(lab, tools, new Map(existing), options);
+  const contents = (await readInstanceContents(lab, tools.client)).map(
+    ({ name, description, config, hasData }): [string, Contents] => [
+      name,
+      { descriptions: [description], config, hasData },
+    ],
+  );
+  return new Users(lab, tools, { powers: new Map(existing), contents: new Map(contents) }, options);
 }
 
 async function setUpTools(lab: Machines, { connection }: UsersOptions): Promise<Tools> {
@@ -117,6 +139,7 @@ export class Users {
   readonly #tools: Tools;
   readonly #options: UsersOptions;
   readonly #expectations: Map<string, readonly Power[]>;
+  readonly #contents: Map<string, Contents>;
   /** The instances that ran before, which no user changes. */
   readonly #shared: readonly string[];
   readonly #owned: string[] = [];
@@ -125,12 +148,13 @@ export class Users {
   readonly #stopping = new AbortController();
   readonly #work: Promise<unknown>;
 
-  constructor(lab: Machines, tools: Tools, existing: Map<string, readonly Power[]>, options: UsersOptions) {
+  constructor(lab: Machines, tools: Tools, existing: ExistingInstances, options: UsersOptions) {
     this.#lab = lab;
     this.#tools = tools;
     this.#options = options;
-    this.#expectations = existing;
-    this.#shared = [...existing].filter(([, [power]]) => power === 'running').map(([name]) => name);
+    this.#expectations = existing.powers;
+    this.#contents = existing.contents;
+    this.#shared = [...existing.powers].filter(([, [power]]) => power === 'running').map(([name]) => name);
     const sampler = setInterval(() => this.#sample(), SAMPLE_INTERVAL_MS);
     this.#work = Promise.all(USERS.map((user) => this.#play(user))).finally(() => clearInterval(sampler));
   }
@@ -152,6 +176,7 @@ export class Users {
       ...this.#lostDisks,
       ...withoutDisk.map(({ name }) => describeLostDisk(name)),
       ...violations,
+      ...judgeContents(this.#contents, await readInstanceContents(this.#lab, this.#tools.client)),
     ];
   }
 
@@ -194,7 +219,7 @@ export class Users {
       const action = CHOICES[power][choice % CHOICES[power].length];
       if (action === 'exec') sessions.push(this.#openSession(turn, detail));
       else if (action === 'move') await this.#move(turn, detail);
-      else if (await this.#mayChange(turn, action)) await this.#change(turn, action);
+      else await this.#change(turn, action);
       if (this.#expectations.get(turn.instance).join() === 'absent') slots[slot] = this.#reserveName(user);
     }
     await Promise.all(sessions);
@@ -216,23 +241,18 @@ export class Users {
   }
 
   async #look(turn: Turn): Promise<Sighting | null> {
-    const { error, stdout } = await this.#send(turn, 'list', ['-f', 'csv', '-c', 'nsL,volatile.evacuate.origin']);
+    const { error, stdout } = await this.#send(turn, 'list', ['-f', 'csv', '-c', 'nsL']);
     if (error !== null) return null;
     const row = stdout.split('\n').find((line) => line.startsWith(`${turn.instance},`));
-    const [, status, location, origin] = (row ?? ',ABSENT,,').split(',');
+    const [, status, location] = (row ?? ',ABSENT,').split(',');
     const power = (['running', 'stopped', 'absent'] as const).find((word) => word === status.toLowerCase());
-    return power === undefined ? null : { power, location, isDisplaced: origin !== '' };
-  }
-
-  async #mayChange(turn: Turn, action: Action): Promise<boolean> {
-    if (this.#options.sparesDisplaced !== true || !['start', 'restart'].includes(action)) return true;
-    return (await this.#look(turn))?.isDisplaced === false;
+    return power === undefined ? null : { power, location };
   }
 
   async #change(turn: Turn, action: Action): Promise<void> {
-    const { instance } = turn;
+    const { instance, user } = turn;
     const args: Partial<Record<Action, readonly string[]>> = {
-      launch: ['busybox', instance],
+      launch: ['busybox', instance, '--config', `${OWNER_KEY}=${user}`],
       stop: [instance, '--timeout', '10'],
       restart: [instance, '--timeout', '10'],
       delete: [instance, '--force'],
@@ -241,6 +261,10 @@ export class Users {
     const isLost = action === 'delete' && findDisks(this.#lab, instance, { orMoving: true }).length === 0;
     const { error } = await this.#send(turn, action, args[action] ?? [instance]);
     if (isLost && error === null) this.#lostDisks.push(describeLostDisk(instance));
+    if (action === 'launch') {
+      this.#contents.set(instance, { descriptions: [''], config: { [OWNER_KEY]: user }, hasData: false });
+      if (error === null) await this.#furnish(turn);
+    }
     const effect = EFFECTS[action];
     if (effect === undefined) return;
     if (error === null) this.#expectations.set(instance, [effect.done]);
@@ -249,19 +273,26 @@ export class Users {
     }
   }
 
-  /**
-   * The daemons do not lock an instance while they move it, and a second move can hang a restore or destroy the disk. So a user moves
-   * no instance that an evacuation or a restore is about to move.
-   */
+  /** Gives a new instance a description and a file. */
+  async #furnish(turn: Turn): Promise<void> {
+    const { instance, user } = turn;
+    const description = `The "${instance}" server of ${user}`;
+    const patch = ['-X', 'PATCH', '-d', JSON.stringify({ description }), `/1.0/instances/${instance}`];
+    const described = await this.#send(turn, 'describe', patch);
+    const written = await this.#send(turn, 'write', [instance, '--', 'sh', '-c', `echo ${instance} >/${DATA_FILE}`]);
+    this.#contents.set(instance, {
+      ...this.#contents.get(instance),
+      descriptions: described.error === null ? [description] : ['', description],
+      hasData: written.error === null,
+    });
+  }
+
+  /** A user moves whatever is stopped, also if an evacuation has stopped it, and to any other member. */
   async #move(turn: Turn, detail: number): Promise<void> {
     const seen = await this.#look(turn);
-    if (seen?.power !== 'stopped' || seen.isDisplaced) return;
-    const { error, stdout } = await this.#send(turn, 'cluster', ['list', '-f', 'json']);
-    const listed: { server_name: string; status: string }[] = error === null ? JSON.parse(stdout) : [];
-    const online = listed.filter(({ status }) => status === 'Online').map((member) => member.server_name);
-    const targets = online.filter((name) => name !== seen.location);
-    if (!online.includes(seen.location) || targets.length === 0) return;
-    await this.#send(turn, 'move', [turn.instance, '--target', targets[detail % targets.length]]);
+    if (seen?.power !== 'stopped') return;
+    const targets = this.#lab.members.filter(({ name }) => name !== seen.location);
+    await this.#send(turn, 'move', [turn.instance, '--target', targets[detail % targets.length].name]);
   }
 
   async #openSession(turn: Turn, detail: number): Promise<void> {
@@ -273,9 +304,7 @@ export class Users {
 
   async #send({ user, member }: Turn, action: Action, args: readonly string[]): Promise<Answer> {
     const at = Date.now();
-    // The client of Incus has a subcommand for it.
-    const words =
-      action === 'snapshot' && this.#tools.admin !== 'lxd' ? [action, 'create', ...args] : [action, ...args];
+    const words = [...this.#toSubcommand(action), ...args];
     const limit = ['timeout', '-k', '1', String(REQUEST_TIMEOUT_S)];
     const { code, stdout, stderr } = await this.#lab.exec(member, [...limit, ...this.#tools.client, ...words]);
     const message = /(?:Error|lab): .*/s.exec(stderr)?.[0] ?? `exit code ${code} ${stderr}`;
@@ -284,6 +313,12 @@ export class Users {
     this.requests.push(request);
     this.#options.onRequest?.(request);
     return { error, stdout };
+  }
+
+  #toSubcommand(action: Action): readonly string[] {
+    if (action === 'snapshot' && this.#tools.admin !== 'lxd') return [action, 'create'];
+    if (action === 'describe') return ['query'];
+    return [action === 'write' ? 'exec' : action];
   }
 }
 
@@ -301,8 +336,6 @@ interface Turn {
 interface Sighting {
   readonly power: Power;
   readonly location: string;
-  /** An evacuation has moved it, and a restore will move it back. */
-  readonly isDisplaced: boolean;
 }
 
 interface Answer {
