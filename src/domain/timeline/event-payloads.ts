@@ -303,6 +303,12 @@ interface OutcomeEvents {
   };
   'healing-back': { readonly thresholdS: number };
   'instances-started': { readonly started: readonly StartedInstances[] };
+  /** A step has started instances that should have been running, or ended the processes that its restore left behind. */
+  'instances-repaired': {
+    readonly repair: 'started' | 'ended';
+    readonly names: readonly string[];
+    readonly all: number;
+  };
   'instances-changed': { readonly changes: readonly ChangedInstances[] };
   /** `stopped` have no process on any member that was read, and `unread` are the other members. */
   instances: { readonly differing: readonly InstanceDifference[] } & Record<'stopped' | 'unread', readonly string[]>;

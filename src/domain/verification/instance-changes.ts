@@ -30,7 +30,7 @@ export function listReadiness({ steps }: Pick<Run, 'steps'>): readonly DaemonRea
   });
 }
 
-/** Returns the events that name the instances which the daemons started, and those which others changed. */
+/** Returns the events that name the instances which the daemons started, the steps repaired, or others changed. */
 export function reportInstanceChanges(
   { plan, steps }: Pick<Run, 'plan' | 'steps'>,
   evidence: InstanceEvidence,
@@ -41,10 +41,7 @@ export function reportInstanceChanges(
   const outcomes = traceInstances(evidence).map(
     (one): InstanceOutcome => (one.outcome === 'autostarted' && own.length > 0 ? { ...one, outcome: 'started' } : one),
   );
-  const unplanned = [
-    ...listStartsBySteps(steps),
-    ...outcomes.filter(({ outcome }) => !own.some((one) => one === outcome)),
-  ];
+  const unplanned = outcomes.filter(({ outcome }) => !own.some((one) => one === outcome));
   const changes = INSTANCE_CHANGES.flatMap((change) => {
     const matching = unplanned.filter(({ outcome }) => outcome === change);
     return matching.length === 0 ? [] : [{ change, ...summarize(matching) }];
@@ -55,19 +52,23 @@ export function reportInstanceChanges(
   ).flatMap((group) => (group[0] === undefined ? [] : [{ member: group[0].member, ...summarize(group) }]));
   return [
     ...(started.length === 0 ? [] : [{ code: 'instances-started', started } as const]),
+    ...reportRepairs(steps, 'ended'),
+    ...reportRepairs(steps, 'started'),
     ...(changes.length === 0 ? [] : [{ code: 'instances-changed', changes } as const]),
   ];
 }
 
-/** An evacuation or a restore starts an instance that should run and does not, such as one that died while it was away. */
-function listStartsBySteps(steps: Run['steps']): readonly InstanceOutcome[] {
-  return steps.flatMap(({ member, note }) => {
-    const labels = (note?.code === 'answer' && note.values['started']?.split(',')) || [];
-    return labels.map((label) => ({ name: label.replace('/', '_'), member, outcome: 'started' }) as const);
-  });
+/** An evacuation or a restore also starts an instance that has died while it was away, or that a user has moved. */
+function reportRepairs(steps: Run['steps'], repair: RunEvent<'instances-repaired'>['repair']): readonly RunEvent[] {
+  const labels = steps.flatMap(({ note }) => (note?.code === 'answer' && note.values[repair]?.split(',')) || []);
+  const repaired = summarize(labels.map((label) => ({ name: label.replace('/', '_') })));
+  return labels.length === 0 ? [] : [{ code: 'instances-repaired', repair, ...repaired }];
 }
 
-function summarize(outcomes: readonly InstanceOutcome[]): { readonly names: readonly string[]; readonly all: number } {
+function summarize(outcomes: readonly Pick<InstanceOutcome, 'name'>[]): {
+  readonly names: readonly string[];
+  readonly all: number;
+} {
   const names = [...new Set(outcomes.map(({ name }) => name))];
   return { names: names.slice(0, MAX_NAMES).map((name) => name.slice(0, MAX_NAME_LENGTH)), all: names.length };
 }

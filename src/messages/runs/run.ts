@@ -30,6 +30,7 @@ import { formatUnknownCode } from '../../text/unknown-code.ts';
 import {
   formatAutoStarted,
   formatInstanceChanges,
+  formatInstanceRepairs,
   formatInstanceOutcome,
   formatVerificationFailure,
 } from './verification.ts';
@@ -461,6 +462,7 @@ const EVENT_MESSAGES: EventFormatters<SentenceCode> = {
   verified: formatVerified,
   'healing-back': ({ thresholdS }) => `cluster.healing_threshold was restored to ${thresholdS} s.`,
   'instances-started': ({ started }, pkg) => formatAutoStarted(started, pkg),
+  'instances-repaired': formatInstanceRepairs,
   'instances-changed': ({ changes }) => formatInstanceChanges(changes),
   instances: formatInstanceOutcome,
   'not-in-step': ({ title, isHealthy }) => `${isHealthy ? '' : 'The cluster is not healthy yet. '}${title}.`,

@@ -104,6 +104,13 @@ export function formatInstanceChanges(changes: readonly ChangedInstances[]): str
   return `Changes made outside this run: ${clauses.join('; ')}.`;
 }
 
+export function formatInstanceRepairs({ repair, names, all }: RunEvent<'instances-repaired'>): string {
+  const instances = formatNames(names, all);
+  return repair === 'started'
+    ? `Lockstep started ${instances}, which should have been running.`
+    : `A user moved or deleted ${instances} during the restore, so Lockstep ended what still ran on the old member.`;
+}
+
 function formatContainers(count: number): string {
   return count === 1 ? '1 running container' : `${count} running containers`;
 }

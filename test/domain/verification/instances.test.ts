@@ -126,10 +126,12 @@ describe('the result', () => {
     expect(reportInstanceChanges(runWith(kind), evidence)).toEqual(events);
   });
 
-  test('names an instance that a restore had to start, as after it died on another member', () => {
-    const steps = [{ member: 'm1', note: { code: 'answer', values: { started: 'web1,shop/ci' } } }];
-    const [{ changes }] = reportInstanceChanges(runWith('restore', steps), evidence);
-    expect(changes).toEqual([{ change: 'started', names: ['web1', 'shop_ci'], all: 2 }]);
+  test('tells what a restore has repaired from what others have changed', () => {
+    const steps = [{ member: 'm1', note: { code: 'answer', values: { started: 'web1,shop/ci', ended: 'web1' } } }];
+    expect(reportInstanceChanges(runWith('restore', steps), evidence)).toEqual([
+      { code: 'instances-repaired', repair: 'ended', names: ['web1'], all: 1 },
+      { code: 'instances-repaired', repair: 'started', names: ['web1', 'shop_ci'], all: 2 },
+    ]);
   });
 
   test('names ten instances, and counts the others', () => {
