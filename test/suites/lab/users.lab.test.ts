@@ -161,18 +161,15 @@ describe.each([
     expect(JSON.stringify(planned.lines.map(({ message }) => message))).toMatch(/Executing command\W+c2/);
   });
 
-  // LXD 5.0.2 moves a frozen instance back without an error.
-  test.runIf(packaging === 'incus')(
-    'a restore names the frozen instance that makes it fail, and succeeds after the advice',
-    async () => {
-      expectSucceeded(await run('evacuate lab m2'));
-      await lab.must('m1', `${pkg.client} pause c2`);
-      expect(getRunCardJson(await run('restore lab m2'))).toContain('Frozen: c2');
-      await lab.must('m1', `${pkg.client} start c2`);
-      expectSucceeded(await type('resume retry'));
-      expect(await lab.must('m1', `${pkg.client} list -f csv -c nsL`)).toMatch(/^c2,RUNNING,m2$/m);
-    },
-  );
+  test('a restore that would move a frozen instance is refused until that is unfrozen', async () => {
+    expectSucceeded(await run('evacuate lab m2 --move-instances'));
+    await lab.must('m1', `${pkg.client} pause c2`);
+    const { reasons } = requireLastData(await type('restore lab m2 --move-instances'), 'refusal');
+    expect(reasons).toMatchObject([{ text: expect.stringMatching(/c2 .*frozen/) }]);
+    await lab.must('m1', `${pkg.client} start c2`);
+    expectSucceeded(await run('restore lab m2 --move-instances'));
+    expect(await lab.must('m1', `${pkg.client} list -f csv -c nsL`)).toMatch(/^c2,RUNNING,m2$/m);
+  });
 
   test('the leftover row of a move does not count as an operation', async () => {
     const row = "SELECT '0f0e0d0c-0000-4000-8000-000000000001', id, 11 FROM nodes WHERE name = 'm2'";
