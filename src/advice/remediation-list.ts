@@ -56,6 +56,7 @@ const FOLLOW_UPS: ReadonlySet<RemediationAction> = new Set([
   'remove-member',
   'restore-member',
   'stop-instance-copy',
+  'recover-instance-disk',
   'start-instance',
   'follow-run',
 ]);
@@ -79,6 +80,7 @@ const NEVER_MERGED: ReadonlySet<RemediationAction> = new Set([
   'change-version',
   'investigate',
   'stop-instance-copy',
+  'recover-instance-disk',
   'fix-storage-pool',
   'fix-network',
 ]);

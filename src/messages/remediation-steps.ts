@@ -56,6 +56,7 @@ const STEP_TITLES: Readonly<Record<RemediationAction, (on: string, names: string
   'fence-member': (on, _, pkg) => `Disable ${pkg.product} and shut down its instances${on}`,
   'restore-backup': (on) => `Undo the quorum recovery${on}`,
   'stop-instance-copy': (on) => `Stop the stray instances${on}`,
+  'recover-instance-disk': () => 'Recover the misplaced disks',
   'start-instance': (on) => `Start the stopped instances${on}`,
   'remove-member': (_on, names) => `Remove ${names} from the cluster`,
   'recover-quorum': () => 'Recover the quorum without the lost members',

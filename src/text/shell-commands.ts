@@ -11,6 +11,7 @@ import type {
 } from '../domain/remediation/shell-command.ts';
 import { type Packaging, SNAP_LXD } from '../domain/observation/packaging.ts';
 import { formatCephRemoval, formatFenceCommand } from './dead-host-commands.ts';
+import { DISK_COMMAND_LINES } from './disk-commands.ts';
 import {
   formatAdmin,
   formatClient,
@@ -44,6 +45,7 @@ export const INSPECTION_LINES: Readonly<Record<Inspection, (pkg: Packaging) => s
   'kernel-log': () => 'sudo dmesg | tail -n 50',
   'kernel-modules': () => 'uname -r; grep -c /zfs.ko /lib/modules/*/modules.dep',
   zfs: () => 'sudo zpool status; sudo zfs version',
+  'zfs-volumes': () => 'sudo zfs list -o name,referenced,creation',
   ceph: () => 'sudo ceph -s',
   lvm: () => 'sudo vgs; sudo lvs',
   linstor: () => 'systemctl status --no-pager linstor-satellite; sudo linstor node list',
@@ -165,6 +167,7 @@ export const COMMAND_LINES: { readonly [K in CommandKind]: (command: CommandOf<K
   },
   'import-instances': (_, pkg) => `${formatAdmin(pkg)} recover`,
 
+  ...DISK_COMMAND_LINES,
   ...STORAGE_COMMAND_LINES,
 
   'remove-lock': (_, pkg) => `sudo rm ${formatLockPath(pkg)}`,

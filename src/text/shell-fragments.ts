@@ -33,3 +33,7 @@ export function formatAdmin(pkg: Packaging): string {
 export function formatClient(pkg: Packaging): string {
   return `sudo ${locate('client', pkg)}`;
 }
+
+export function formatDaemonPid({ hasSnapd, commonDir, service }: Packaging): string {
+  return hasSnapd ? `$(sudo cat ${commonDir}/lxd.pid)` : `$(systemctl show --value -p MainPID ${service})`;
+}

@@ -3,7 +3,7 @@ import { fromProcessName } from '../domain/cluster/instances.ts';
 import { assertNever } from '../domain/common/assert-never.ts';
 import type { StorageCommand, StorageToolCommand } from '../domain/remediation/shell-command.ts';
 import type { Packaging } from '../domain/observation/packaging.ts';
-import { formatClient, quote } from './shell-fragments.ts';
+import { formatClient, formatDaemonPid, quote } from './shell-fragments.ts';
 
 type Lines = {
   readonly [K in StorageCommand['of']]: (command: StorageCommand & { readonly of: K }, pkg: Packaging) => string;
@@ -55,10 +55,6 @@ function formatTool(command: StorageToolCommand): string {
     default:
       return assertNever(command);
   }
-}
-
-function formatDaemonPid({ hasSnapd, commonDir, service }: Packaging): string {
-  return hasSnapd ? `$(sudo cat ${commonDir}/lxd.pid)` : `$(systemctl show --value -p MainPID ${service})`;
 }
 
 function formatInstance(processName: string): string {

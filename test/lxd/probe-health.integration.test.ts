@@ -43,7 +43,9 @@ describe('the records of the instances', () => {
     const database = openDatabase(':memory:').exec(`
 CREATE TABLE nodes (id, name);
 CREATE TABLE projects (id, name);
-CREATE TABLE instances (node_id, project_id, name, id AS (project_id));
+CREATE TABLE instances (node_id, project_id, name, type, id AS (project_id));
+CREATE TABLE storage_pools (id, name, driver, state);
+CREATE TABLE storage_volumes (id, name, storage_pool_id, node_id, type, project_id);
 CREATE TABLE instances_config (instance_id, key, value);
 CREATE TABLE operations (id INTEGER PRIMARY KEY, uuid DEFAULT 'f00d', node_id, type, project_id);
 INSERT INTO nodes VALUES (1, 'm1'), (2, 'm2');
@@ -60,14 +62,15 @@ ${setup}`);
 
   test('has the process names on each member, and those that are not recorded as running', () => {
     const running = "INSERT INTO instances_config VALUES (1, 'volatile.last_state.power', 'RUNNING')";
-    expect(readRecords(`INSERT INTO instances VALUES (1, 1, 'web'), (1, 2, 'web'); ${running}`)).toEqual([
+    expect(readRecords(`INSERT INTO instances VALUES (1, 1, 'web', 0), (1, 2, 'web', 0); ${running}`)).toEqual([
       {
         member: 'm1',
         names: expect.toSatisfy((names) => names.toSorted().join() === 'shop_web,web'),
         stopped: ['shop_web'],
+        splitVolumes: [],
         isMoving: false,
       },
-      { member: 'm2', names: [], stopped: [], isMoving: false },
+      { member: 'm2', names: [], stopped: [], splitVolumes: [], isMoving: false },
     ]);
   });
 
@@ -112,12 +115,13 @@ ${setup}`);
           member: 'm1',
           names: [],
           stopped: [],
+          splitVolumes: [],
           isMoving: false,
           isChanging: true,
           operationIds: ['c'],
           hasLeftoverOperations: true,
         },
-        { member: 'm2', names: [], stopped: [], isMoving: true, operationIds: ['e'] },
+        { member: 'm2', names: [], stopped: [], splitVolumes: [], isMoving: true, operationIds: ['e'] },
       ]);
     });
 
@@ -152,7 +156,7 @@ ${setup}`);
 
   test('is unknown beyond 20,000 instances, because those cut off would look unrecorded', () => {
     const insert = (count: number) =>
-      `WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n LIMIT ${count}) INSERT INTO instances SELECT 1, 1, 'c' || i FROM n`;
+      `WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n LIMIT ${count}) INSERT INTO instances SELECT 1, 1, 'c' || i, 0 FROM n`;
     expect(readRecords(insert(20_000))[0].names).toHaveLength(20_000);
     expect(readRecords(insert(25_000))).toBeNull();
   });

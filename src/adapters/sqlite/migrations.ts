@@ -289,6 +289,9 @@ CREATE UNIQUE INDEX run_exclusive ON run (cluster) WHERE state IN ('running','pa
 /** Changes no table. It locks out Lockstep 0.6.0, which knows neither an upgrade's gates nor a reboot's new option. */
 const VERSION_12 = '';
 
+/** Changes no table. It locks out Lockstep 0.7.0, which does not know the findings about an instance's disk. */
+const VERSION_13 = '';
+
 export const MIGRATIONS: readonly string[] = [
   VERSION_1,
   VERSION_2,
@@ -302,6 +305,7 @@ export const MIGRATIONS: readonly string[] = [
   VERSION_10,
   VERSION_11,
   VERSION_12,
+  VERSION_13,
 ];
 
 /** The file's `application_id`, ASCII "LkSt". It prevents Lockstep from migrating another application's database. */

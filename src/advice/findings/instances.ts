@@ -1,4 +1,5 @@
-/** What Lockstep says and advises about instances that are down, run twice or run on the wrong member. */
+/** What Lockstep says and advises about instances that are down, run twice, run on the wrong member or lack their disk. */
+import { mayHaveData } from '../../domain/cluster/instance-disks.ts';
 import { hasDatabase } from '../../domain/cluster/liveness.ts';
 import { MAX_OPERATION_MS } from '../../domain/cluster/operations.ts';
 import { type MemberName, memberNames } from '../../domain/common/ids.ts';
@@ -9,6 +10,7 @@ import { runOn } from '../../procedures/shared/manual-commands.ts';
 import { formatReported, inflect, listAll, listTruncated } from '../../text/grammar.ts';
 import { formatInstances, formatProcessName } from '../../text/stop-gate.ts';
 import type { AdviceTable, FindingText } from '../shared/advice-table.ts';
+import { listDiskChoices, listDiskInspections, listDiskRepairs } from '../shared/disk-repairs.ts';
 import { draftRestore } from '../shared/membership-steps.ts';
 
 /** The stop hook of a copy ignores where the instance is recorded. */
@@ -69,7 +71,7 @@ export const INSTANCES_ADVICE: AdviceTable<keyof InstancesParams> = {
           cause: `${pkg.product} cannot stop, move or back up an instance that is not in its database, and does not start it again. The record is lost if a member is removed by force or the database goes back to an earlier state.`,
         };
       }
-      const homes = listTruncated([...new Set(copies.map(({ other }) => formatReported(other ?? '')))]);
+      const homes = listReported(copies.map(({ other }) => other ?? ''));
       return {
         ...nameInstances(copies, count, `${runs}, but the cluster records ${them} on ${homes}`),
         cause: `${pkg.product} does not know about ${inflect(count, 'this copy', 'these copies')}. A start on ${homes} would run a second one on the same volume, which corrupts it.`,
@@ -118,6 +120,84 @@ export const INSTANCES_ADVICE: AdviceTable<keyof InstancesParams> = {
     }),
     steps: ({ members, says }) =>
       says.of === 'moving' ? draftMoveWait(members, 'Wait for the move to end') : draftWait(members),
+  },
+  'instance-disk-misplaced': {
+    describe: ({ says: { of, disks, count } }) => {
+      const homes = listReported(disks.map(({ recordedOn }) => recordedOn));
+      const holders = listReported(
+        disks.flatMap(({ copies }) => copies.filter(mayHaveData).map(({ member }) => member)),
+      );
+      const recorded = `${inflect(count, 'is', 'are')} recorded on ${homes}`;
+      const refusal = 'Evacuations, restores and reboots are refused until this is repaired.';
+      if (of === 'elsewhere') {
+        return {
+          ...nameInstances(
+            disks,
+            count,
+            `${recorded}, but ${inflect(count, 'its disk is', 'their disks are')} on ${holders}`,
+          ),
+          cause: `The recorded member has no disk or an empty one, so a start fails. This happens when two moves of an instance overlap. Do not delete, rebuild or move such an instance. ${refusal}`,
+        };
+      }
+      if (of === 'undecided') {
+        return {
+          ...nameInstances(disks, count, `${recorded}, and ${inflect(count, 'has', 'have')} disks on ${holders}`),
+          cause: `Lockstep cannot tell which disk is complete. After a failed move, it is the one on the recorded member. After two moves that overlapped, that one can be empty or partial. ${refusal}`,
+        };
+      }
+      return {
+        ...nameInstances(disks, count, `${recorded}, and ${inflect(count, 'has', 'have')} only empty disks`),
+        cause: `A move has left a volume on another member, and no volume has a root file system or a disk image. ${refusal}`,
+      };
+    },
+    steps: ({ members, says: { of, disks, count, isMoving } }, context) => {
+      const subject = formatInstances(disks, count);
+      if (isMoving) return draftMoveWait(members, `Wait for the move to end before you repair ${subject}`);
+      if (of === 'empty') {
+        return draftManual(
+          'recover-instance-disk',
+          members,
+          `Delete ${subject}, and restore from a backup what you need`,
+        );
+      }
+      if (of === 'elsewhere') {
+        const text = `Move the ${inflect(count, 'record', 'records')} of ${subject} to the member that has the data`;
+        return {
+          ...draftFix('recover-instance-disk', members, text, []),
+          ...withParts(listDiskRepairs(context, disks)),
+        };
+      }
+      const text = `Compare the disks of ${subject}, and choose which to keep. Stop an instance before you give up the disk that it uses`;
+      return {
+        ...draftManual('recover-instance-disk', members, text),
+        commands: listDiskInspections(context, disks),
+        choices: listDiskChoices(context, disks),
+      };
+    },
+  },
+  'instance-disk-left-over': {
+    describe: ({ says: { disks, count } }) => {
+      const holders = disks.flatMap(({ copies }) =>
+        copies.filter((copy) => !mayHaveData(copy)).map(({ member }) => member),
+      );
+      return {
+        ...nameInstances(
+          disks,
+          count,
+          `${inflect(count, 'has', 'have')} an empty second volume on ${listReported(holders)}`,
+        ),
+        cause:
+          'A failed move has left it behind. The disk on the recorded member is not affected, but a move to the other member fails while the volume exists.',
+      };
+    },
+    steps: ({ members, says: { disks, count, isMoving } }, context) => {
+      const volumes = `the empty ${inflect(count, 'volume', 'volumes')} of ${formatInstances(disks, count)}`;
+      if (isMoving) return draftMoveWait(members, `Wait for the move to end before you remove ${volumes}`);
+      return {
+        ...draftFix('remove-leftover', members, `Remove ${volumes}`, []),
+        ...withParts(listDiskRepairs(context, disks)),
+      };
+    },
   },
   'instance-left-stopped': {
     describe: ({ says: { run, instances, count, paused } }, pkg) => {
@@ -193,6 +273,10 @@ function nameInstances(
   return count <= MAX_NAMED_INSTANCES
     ? { name: `${subject} ${predicate}` }
     : { name: `Multiple instances ${predicate}`, details: subject };
+}
+
+function listReported(members: readonly string[]): string {
+  return listTruncated([...new Set(members)].map((member) => formatReported(member)));
 }
 
 function withParts(byHand: readonly ManualStep[]): Pick<StepDraft, 'byHand' | 'commands'> {

@@ -5,7 +5,7 @@ import type { InstanceRef } from '../observation/maintenance-facts.ts';
 import { isLive } from './freshness.ts';
 import { toSingleLine } from '../common/truncate.ts';
 
-interface Host {
+export interface Host {
   readonly member: MemberName;
   readonly facts: MemberFacts | null;
 }

@@ -196,6 +196,7 @@ const ORDER: readonly FindingKind[] = [
   'stale-entry',
   'healing-stopped-networks',
   'instance-duplicated',
+  'instance-disk-misplaced',
   'instance-stray',
   'instance-unverified',
   'instance-left-stopped',
@@ -212,6 +213,7 @@ const ORDER: readonly FindingKind[] = [
   'evacuation-unfinished',
   'operation-stuck',
   'instance-down',
+  'instance-disk-left-over',
   'source-unreadable',
 ];
 

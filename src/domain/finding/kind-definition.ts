@@ -70,7 +70,10 @@ export interface KindDefinition<Params> extends FindingTraits {
   readonly suggestsRecovery?: (says: Params) => boolean;
   /** Whether only clients are affected. The finding is then no root cause, and blocks no version change. */
   readonly affectsOnlyClients?: (says: Params) => boolean;
-  /** Whether an instance runs twice, or would if it were started on the member that has its record. */
+  /**
+   * Whether an instance runs twice, or the member that has its record would start a second copy or the wrong disk. Only
+   * an operator can end that, and no run may move or start instances until then.
+   */
   readonly risksSecondCopy?: (says: Params) => boolean;
 }
 

@@ -329,6 +329,19 @@ export interface InstanceFacts {
   readonly running: readonly RunningInstance[];
 }
 
+/** An instance's root volume in a local pool. */
+export interface InstanceVolume {
+  /** Its row in `storage_volumes`. */
+  readonly id: number;
+  /** In the form of `RunningInstance.name`. */
+  readonly name: string;
+  readonly isVm: boolean;
+  readonly pool: string;
+  readonly driver: string;
+  /** Whether it has a root file system or a disk image. Only its own member reads that, and only in a directory. */
+  readonly hasData?: boolean;
+}
+
 /** What the cluster database records about the instances of one member. */
 export interface InstanceRecords {
   readonly member: string;
@@ -349,6 +362,11 @@ export interface InstanceRecords {
   readonly hasLeftoverOperations?: true;
   /** Those of `names` that are not recorded as running. An older member program does not report them. */
   readonly stopped?: readonly string[];
+  /**
+   * The member's volumes of the instances that have one on another member than their record. An older member program does
+   * not report them.
+   */
+  readonly splitVolumes?: readonly InstanceVolume[];
 }
 
 /** A run's lock file on a member, which keeps Lockstep installations from changing a cluster at the same time. */

@@ -49,6 +49,7 @@ export const REMEDIATION_ACTIONS = [
   'stop-instance-copy',
   'start-instance',
   'repair-disk',
+  'recover-instance-disk',
 ] as const;
 export type RemediationAction = (typeof REMEDIATION_ACTIONS)[number];
 

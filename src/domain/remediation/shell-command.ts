@@ -26,6 +26,7 @@ export type Inspection =
   | 'kernel-log'
   | 'kernel-modules'
   | 'zfs'
+  | 'zfs-volumes'
   | 'ceph'
   | 'lvm'
   | 'linstor'
@@ -52,7 +53,27 @@ export type StorageCommand =
   | { readonly of: 'configure-pending' }
   | { readonly of: 'reinstall-packages'; readonly packages: readonly string[] };
 
+/** An instance's volume on one member. `isDirectory`: its files can be read and moved without the driver's tools. */
+export interface VolumeTarget {
+  /** Its row in `storage_volumes`. */
+  readonly id: number;
+  /** The instance's name in the process table. */
+  readonly name: string;
+  readonly member: string;
+  readonly pool: string;
+  readonly folder: 'containers' | 'virtual-machines';
+  readonly isDirectory: boolean;
+}
+
+export type DiskCommand = VolumeTarget &
+  (
+    | { readonly of: 'show-disk' | 'adopt-disk' }
+    /** Takes the volume from the instance, in favor of the volume `keptId`. `isEmpty`: only if it still has no data. */
+    | { readonly of: 'set-disk-aside'; readonly keptId: number; readonly recordedOn: string; readonly isEmpty: boolean }
+  );
+
 export type ShellCommand =
+  | DiskCommand
   | StorageCommand
   | { readonly of: 'inspect'; readonly what: Inspection }
   /** `isReset`: the unit has failed, and systemd will not start it until its failure count is reset. */

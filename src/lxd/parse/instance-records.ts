@@ -1,8 +1,9 @@
 /** Parses where the cluster database records its instances, and which members are changing that. */
 import { isRecord, parseJson } from '../../domain/common/json.ts';
 import { isAtLeast } from '../../domain/observation/release.ts';
+import { splitLines } from './bytes.ts';
 import { failedPart, getPartText, type ProbeParts } from './part.ts';
-import type { ApiFacts, FailedPart, InstanceRecords } from '../../domain/observation/observation.ts';
+import type { ApiFacts, FailedPart, InstanceRecords, InstanceVolume } from '../../domain/observation/observation.ts';
 import { parseAsciiTables, parseSqlJson } from './tables.ts';
 
 const MAX_INSTANCES = 20_000;
@@ -92,6 +93,18 @@ function describeOperations(
   };
 }
 
+/** `contents` has the lines of the part `volumes`, if they are about this member. */
+function parseVolumes(entries: readonly string[], contents: ReadonlySet<string>): readonly InstanceVolume[] {
+  return entries.flatMap((entry) => {
+    const match = /^(\d{1,15})\/((\w+)\/([^/]+)\/(containers|virtual-machines)\/([^/]+))$/.exec(entry);
+    if (match === null) return [];
+    const [, id, path, driver = '', pool = '', folder, name = ''] = match;
+    const hasData = contents.has(`${path} data`);
+    const isRead = hasData || contents.has(`${path} empty`);
+    return [{ id: Number(id), name, isVm: folder !== 'containers', pool, driver, ...(isRead && { hasData }) }];
+  });
+}
+
 /** Returns null if the records were not read in full. `api` is the answer of the daemon that read them. */
 export function parseInstanceRecords(
   parts: ProbeParts,
@@ -122,11 +135,18 @@ export function parseInstanceRecords(
     if (member === api?.serverName && ownRows !== null) return ownRows;
     return { types: operations.get(member)?.map(Number) ?? [], oldest: parseOldest(oldest.get(member) ?? []) };
   };
+  const volumes = readLists('volumes', ' ');
+  const contents = getPartText(parts, 'volumes');
+  const readVolumes = (member: string): readonly InstanceVolume[] => {
+    const lines = contents.ok && member === api?.serverName ? splitLines(contents.value) : [];
+    return parseVolumes(volumes.get(member) ?? [], new Set(lines));
+  };
   const records = [...readLists('instances', '/')].map(([member, names]) => ({
     member,
     names,
     ...describeOperations(readRows(member), version),
     ...(stopped.has(member) && { stopped: stopped.get(member) ?? [] }),
+    ...(volumes.has(member) && { splitVolumes: readVolumes(member) }),
   }));
   return records.reduce((sum, { names }) => sum + names.length, 0) > MAX_INSTANCES ? null : records;
 }

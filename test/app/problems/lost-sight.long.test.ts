@@ -27,6 +27,7 @@ const EXEMPT_PARTS = {
   'They only add details to a finding, or explain why a daemon is down.':
     'cohort-due disk installed no-lxcfs staged store-timer store-timer-state unit-later uptime versions',
   'No recording has it. test/domain/partitions.test.ts has the case.': 'connectivity',
+  'It is sent only while an instance has two volumes. instance-disks.test.ts has the cases.': 'volumes',
   'They hold the same facts as the parts api, cluster.crt and snap.': 'api-fields certificate packaging',
 };
 
@@ -81,7 +82,13 @@ const LOSSES = [
 const { program, poolSpace, certificates, warnings, networks, ceph, ovn, ovnServers } = ALL_FACTS;
 
 function buildRepaired({ configured }) {
-  const records = configured.map(({ name }) => ({ member: name, names: [], stopped: [], isMoving: false }));
+  const records = configured.map(({ name }) => ({
+    member: name,
+    names: [],
+    stopped: [],
+    splitVolumes: [],
+    isMoving: false,
+  }));
   const facts = {
     program,
     certificates,

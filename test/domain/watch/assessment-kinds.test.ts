@@ -79,6 +79,7 @@ describe('an incident', () => {
       'healing-stopped-networks',
       'heartbeat-stale',
       'held-elsewhere',
+      'instance-disk-left-over',
       'instance-down',
       'instance-left-stopped',
       'instance-stray',

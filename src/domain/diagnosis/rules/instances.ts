@@ -1,9 +1,10 @@
 /**
- * The rules for instances that are down, run twice or run on the wrong member. They compare the instances that run on
- * each host with the cluster's records.
+ * The rules for instances that are down, run twice, run on the wrong member or lack their disk. They compare what each
+ * host has with the cluster's records.
  */
 import { findSilenceMs } from '../../cluster/freshness.ts';
 import { listLiving } from '../../cluster/history.ts';
+import { listSplitDisks, mayBeCopying, type SplitDisk } from '../../cluster/instance-disks.ts';
 import {
   groupCopies,
   type InstanceCopy,
@@ -70,6 +71,7 @@ export function instanceRules(context: DiagnosisContext, earlier: readonly Findi
     ...checkDuplicates(everywhere),
     ...checkUnverified(everywhere),
     ...checkStrays(survey),
+    ...checkDisks(survey),
     ...checkLeftStopped(survey),
     ...checkDown(survey),
   ];
@@ -180,6 +182,36 @@ function report(
       evidence: ownRowEvidence(context, affected),
     }),
   ];
+}
+
+function toDiskKind({ verdict }: SplitDisk): FindingKind {
+  return verdict === 'left-over' ? 'instance-disk-left-over' : 'instance-disk-misplaced';
+}
+
+/** A move excuses a split disk, unless its problem was already open. */
+function checkDisks(survey: Survey): readonly Finding[] {
+  const { context, hosts } = survey;
+  const open = context.observation.known?.problems ?? [];
+  const isOpen = (disk: SplitDisk): boolean =>
+    open.some(({ kind, subject }) => kind === toDiskKind(disk) && subject === disk.name);
+  const shown = (listSplitDisks(hosts) ?? []).filter((disk) => !mayBeCopying(disk, survey) || isOpen(disk));
+  return groupBy(shown, (disk) => `${disk.verdict} ${mayBeCopying(disk, survey)}`).flatMap((group) => {
+    const [first] = group;
+    if (first === undefined || first.verdict === 'unread') return [];
+    const involved = new Set(group.flatMap((disk) => [disk.recordedOn, ...disk.copies.map(({ member }) => member)]));
+    const members = memberNames(context.members).filter((member) => involved.has(member));
+    const says = { disks: group.slice(0, MAX_LISTED), count: group.length, isMoving: mayBeCopying(first, survey) };
+    const data: FindingData =
+      first.verdict === 'left-over'
+        ? { kind: 'instance-disk-left-over', members, says }
+        : { kind: 'instance-disk-misplaced', members, says: { of: first.verdict, ...says } };
+    return createFinding(data, {
+      severity: risksSecondCopy(data) ? 'critical' : 'warning',
+      // A repair changes the members, and it stays one problem.
+      subjects: group.map(({ name }) => ({ member: null, subject: name })),
+      evidence: [],
+    });
+  });
 }
 
 /**
@@ -313,6 +345,15 @@ function readStoppedInstance({ kind, member, subject }: KnownProblem, readings: 
   return kind === rule && placement.locations.get(subject) === member ? null : 'obsolete';
 }
 
+function readDisk({ kind, subject }: KnownProblem, { probed, placement }: Readings): ProblemEnd | null {
+  const disks = listSplitDisks(listLiving([...probed.values()]).filter((node) => !isStandalone(node)));
+  if (disks === null) return null;
+  const disk = disks.find(({ name }) => name === subject);
+  if (disk === undefined) return placement.locations.has(subject ?? '') ? 'cleared' : 'deleted';
+  const isJudged = disk.verdict !== 'unread' && !mayBeCopying(disk, placement);
+  return isJudged && toDiskKind(disk) !== kind ? 'obsolete' : null;
+}
+
 const COPIES = acrossMembers(
   has('instances'),
   (_, { running }, { subject }) => (running.get(subject ?? '')?.length ?? 0) < 2,
@@ -330,6 +371,8 @@ export const INSTANCES_SOURCES: SourceTable<InstancesParams> = {
   'instance-duplicated': COPIES,
   'instance-stray': PLACEMENT,
   'instance-unverified': COPIES,
+  'instance-disk-misplaced': readDisk,
+  'instance-disk-left-over': readDisk,
   'instance-left-stopped': readStoppedInstance,
   'instance-down': readStoppedInstance,
 };

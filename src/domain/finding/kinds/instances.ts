@@ -1,7 +1,8 @@
-/** The kinds of findings about instances that are down, run twice or run on the wrong member. */
+/** The kinds of findings about instances that are down, run twice, run on the wrong member or lack their disk. */
+import type { SplitDisk } from '../../cluster/instance-disks.ts';
 import type { MemberName } from '../../common/ids.ts';
 import type { KindTable } from '../kind-definition.ts';
-import { FAULT, SUSPECT_RISK } from '../problem-traits.ts';
+import { FAULT, RISK, SUSPECT_RISK } from '../problem-traits.ts';
 
 export interface InstancesParams {
   /** `decided`: the list has only the copies to stop. `undecided`: it has all of them. */
@@ -13,6 +14,8 @@ export interface InstancesParams {
     readonly instances: readonly Pick<MisplacedCopy, 'name'>[];
     readonly count: number;
   };
+  'instance-disk-misplaced': SplitDisks & { readonly of: 'elsewhere' | 'undecided' | 'empty' };
+  'instance-disk-left-over': SplitDisks;
   'instance-left-stopped': {
     readonly run: string;
     /** Set while the run is paused. An instance cannot be started during a move, or on a member that is evacuated or offline. */
@@ -46,6 +49,13 @@ interface MisplacedCopies {
   readonly count: number;
 }
 
+interface SplitDisks {
+  readonly disks: readonly SplitDisk[];
+  readonly count: number;
+  /** The problem was known before the move that is now in progress on one of its members. */
+  readonly isMoving: boolean;
+}
+
 export const INSTANCES_KINDS: KindTable<InstancesParams> = {
   'instance-duplicated': {
     check: null,
@@ -72,6 +82,21 @@ export const INSTANCES_KINDS: KindTable<InstancesParams> = {
     startHazard: null,
     watch: 'never',
     problem: { ...SUSPECT_RISK, hasNamedSubjects: true },
+  },
+  'instance-disk-misplaced': {
+    check: null,
+    role: 'trouble',
+    startHazard: null,
+    watch: 'urgent',
+    recoverable: false,
+    problem: { ...FAULT, causedBy: null, mayFollowRelease: false, hasNamedSubjects: true },
+    risksSecondCopy: () => true,
+  },
+  'instance-disk-left-over': {
+    check: null,
+    role: 'advisory',
+    startHazard: null,
+    problem: { ...RISK, causedBy: null, hasNamedSubjects: true },
   },
   'instance-left-stopped': {
     check: null,

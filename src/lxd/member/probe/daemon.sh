@@ -17,6 +17,7 @@
 . probe/connectivity.sh
 . probe/services.sh
 . probe/pools.sh
+. probe/volumes.sh
 
 LOCAL_TABLES_BODY="{\"database\":\"local\",\"query\":\"$LOCAL_TABLES_SQL\"}"
 GLOBAL_TABLES_BODY="{\"database\":\"global\",\"query\":\"$GLOBAL_TABLES_SQL\"}"
@@ -61,6 +62,7 @@ collect_daemon() {
     if was_restarted_within 3600; then collect_journal crashes & fi
     if has_ceph_client; then collect_ceph_health_on_leader & fi
     if wants_pools; then collect_pools & fi
+    collect_volumes
     if lists_offline_member; then
       collect_connectivity
     elif wants_link_tests; then

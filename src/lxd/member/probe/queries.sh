@@ -76,12 +76,33 @@ FROM nodes LEFT JOIN (SELECT node_id, CASE projects.name WHEN 'default' THEN '' 
 || instances.name AS name FROM instances JOIN projects ON projects.id = instances.project_id"
 PER_MEMBER_SQL='LIMIT 20001) AS recorded ON recorded.node_id = nodes.id GROUP BY nodes.id'
 
-# Five rows per member: its instances, those that are not recorded as running, the types of its operations in progress,
-# the oldest operation of each type as TYPE:UUID, and all of them as ID:TYPE:UUID:IS_IN_OTHER_PROJECT. Newer releases keep
-# finished operations and have the column status_code. In older ones, that name resolves to the constant in the outer query.
+LOCAL_POOLS_TABLE_SQL="(SELECT id, name, driver FROM storage_pools \
+WHERE state = 1 AND driver IN ('dir', 'btrfs', 'zfs', 'lvm')) AS pools"
+
+# All local volumes of the instances that have one on another member than their record, as ID/DRIVER/POOL/FOLDER/NAME. The
+# volume of a container (type 0) has the type 0, and that of a virtual machine (1) the type 3. A volume does not count if
+# the instance uses one in another pool.
+SPLIT_INSTANCES_SQL="SELECT DISTINCT pools.id AS pool_id, pools.name AS pool, driver, other.project_id, other.name, other.type \
+FROM storage_volumes AS other JOIN $LOCAL_POOLS_TABLE_SQL ON pools.id = other.storage_pool_id \
+JOIN instances ON instances.project_id = other.project_id AND instances.name = other.name \
+WHERE other.type = 3 * instances.type AND other.node_id != instances.node_id AND NOT EXISTS (SELECT 1 FROM storage_volumes AS own \
+WHERE own.project_id = other.project_id AND own.name = other.name AND own.type = other.type \
+AND own.storage_pool_id != pools.id AND COALESCE(own.node_id, instances.node_id) = instances.node_id)"
+SPLIT_VOLUMES_SQL="SELECT node_id, volumes.id || '/' || driver || '/' || pool \
+|| CASE split.type WHEN 0 THEN '/containers/' ELSE '/virtual-machines/' END \
+|| CASE projects.name WHEN 'default' THEN '' ELSE projects.name || '_' END || split.name AS entry \
+FROM ($SPLIT_INSTANCES_SQL) AS split JOIN projects ON projects.id = split.project_id JOIN storage_volumes AS volumes \
+ON storage_pool_id = pool_id AND volumes.project_id = split.project_id AND volumes.name = split.name AND volumes.type = split.type"
+
+# Six rows per member: its instances, its split volumes, the instances that are not recorded as running, the types of its
+# operations in progress, the oldest operation of each type as TYPE:UUID, and all of them as ID:TYPE:UUID:IS_IN_OTHER_PROJECT.
+# Newer releases keep finished operations and have the column status_code. In older ones, that name resolves to the constant
+# in the outer query.
 MEMBERS_SQL='(SELECT id, name, 100 AS status_code FROM nodes) AS members'
 IN_PROGRESS_SQL='FROM operations WHERE node_id = members.id AND status_code < 200'
 RECORDS_SQL="SELECT 'instances' AS kind, $NAMES_SQL $PER_MEMBER_SQL \
+UNION ALL SELECT 'volumes', nodes.name, COALESCE(GROUP_CONCAT(entry, ' '), '') \
+FROM nodes LEFT JOIN ($SPLIT_VOLUMES_SQL) AS found ON found.node_id = nodes.id GROUP BY nodes.id \
 UNION ALL SELECT 'stopped', $NAMES_SQL \
 WHERE ($INSTANCE_VALUE_SQL 'volatile.last_state.power') IS NOT 'RUNNING' $PER_MEMBER_SQL \
 UNION ALL SELECT 'operations', name, COALESCE((SELECT GROUP_CONCAT(DISTINCT type) $IN_PROGRESS_SQL), '') \
@@ -92,8 +113,6 @@ UNION ALL SELECT 'unfinished', name, COALESCE((SELECT GROUP_CONCAT(id || ':' || 
 EXISTS (SELECT 1 FROM projects WHERE projects.id = project_id AND projects.name != 'default')) $IN_PROGRESS_SQL), '') \
 FROM $MEMBERS_SQL"
 
-LOCAL_POOLS_TABLE_SQL="(SELECT id, name, driver FROM storage_pools \
-WHERE state = 1 AND driver IN ('dir', 'btrfs', 'zfs', 'lvm')) AS pools"
 POOL_VALUE_SQL="SELECT value FROM storage_pools_config WHERE storage_pool_id = pools.id \
 AND COALESCE(node_id, nodes.id) = nodes.id AND key"
 POOL_INSTANCES_SQL="SELECT storage_pool_id, node_id, COUNT(*) AS count, \

@@ -3,6 +3,7 @@ import type { Scenario } from '../../../support/decisions/golden.ts';
 import { logLine, NOW, FOREIGN_LOCK, threeMemberSpecs, UNREACHABLE } from '../../../support/observation/observation.ts';
 import { instances, buildScenario, onM2, buildSnapFacts } from './facts.ts';
 import { NO_LEFTOVERS } from '../../../support/observation/member-facts.ts';
+import { EMPTY_LEFTOVER, LOST_DISK, observeDisks, TWO_DISKS } from '../../../support/observation/split-disks.ts';
 
 function change(status: string, summary = 'Refresh "lxd" snap from "5.0/stable" channel', spawn: string | null = null) {
   return { id: '42', status, summary, spawn };
@@ -21,6 +22,13 @@ const ROW = {
 } as const;
 
 export const HOST: readonly Scenario[] = [
+  { name: 'disk-elsewhere', about: "An instance's disk is on another member", observation: observeDisks(LOST_DISK) },
+  { name: 'disk-twice', about: 'An instance has disks on two members', observation: observeDisks(TWO_DISKS) },
+  {
+    name: 'disk-left-over',
+    about: 'An instance has an empty second volume',
+    observation: observeDisks(EMPTY_LEFTOVER),
+  },
   buildScenario('clock-ahead', 'One clock is ahead', onM2({ clockOffsetMs: 9_000 })),
   buildScenario('clock-behind', 'One clock is behind', onM2({ clockOffsetMs: -9_000 })),
   buildScenario('clock-hours', 'One clock is hours ahead', onM2({ clockOffsetMs: 7_230_000 })),

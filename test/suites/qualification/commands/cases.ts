@@ -1,6 +1,7 @@
 /** Says for every printed command where it is run on real members, or why it cannot be. */
 import { BOOT_CASES } from './boot-cases.ts';
 import { DAEMON_CASES } from './daemon-cases.ts';
+import { DISK_CASES } from './disk-cases.ts';
 import { HOST_CASES } from './host-cases.ts';
 import { MEMBERSHIP_CASES } from './membership-cases.ts';
 import { PACKAGE_CASES } from './package-cases.ts';
@@ -15,6 +16,7 @@ export const CASES: readonly CommandCase[] = [
   ...UNIT_CASES,
   ...PACKAGE_CASES,
   ...MEMBERSHIP_CASES,
+  ...DISK_CASES,
 ].toSorted((a, b) => Number(a.needsReset ?? false) - Number(b.needsReset ?? false));
 
 interface Entry {
@@ -84,6 +86,7 @@ export const CANNOT_RUN: readonly (Entry & { readonly reason: string })[] = [
   { variants: ['debug', 'debug+isOn'], on: ['snap'], reason: "The lab's snap has no settings." },
   { variants: ['remove-from-microcloud', 'remove-from-microceph'], reason: 'MicroCloud comes from the snap store.' },
   { variants: ['inspect:linstor'], reason: 'No lab has LINSTOR.' },
+  { variants: ['inspect:zfs-volumes'], reason: 'No test has two members with ZFS.' },
   { variants: ['use-host-zfs'], reason: 'The storage lab has no snap.' },
   { ...RUN_WITH_STORAGE, on: ['snap'], reason: 'The storage lab has no snap.' },
   {

@@ -50,10 +50,10 @@ test('the numbers of commands', () => {
     ...rows,
   ]).toMatchInlineSnapshot(`
     [
-      "89 commands with 126 lines",
-      "snap: 120 printed, 87 run, 33 cannot run",
-      "incus: 99 printed, 97 run, 2 cannot run",
-      "lxd: 100 printed, 91 run, 9 cannot run",
+      "92 commands with 134 lines",
+      "snap: 127 printed, 93 run, 34 cannot run",
+      "incus: 106 printed, 103 run, 3 cannot run",
+      "lxd: 107 printed, 97 run, 10 cannot run",
     ]
   `);
 });
@@ -104,6 +104,7 @@ describe('a command line with sudo', () => {
   const EXEMPT = [
     'text/shell-commands.ts',
     'text/dead-host-commands.ts',
+    'text/disk-commands.ts',
     'text/storage-commands.ts',
     'text/shell-fragments.ts',
     // Lockstep runs these itself.

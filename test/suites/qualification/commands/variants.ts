@@ -12,6 +12,8 @@ export const SWITCHES: Readonly<Record<string, readonly string[]>> = {
   'kill-instance': ['isVm', 'isShared'],
   'link-instance': ['isVm'],
   'release-volumes': ['isShared'],
+  'set-disk-aside': ['isDirectory', 'isEmpty'],
+  'adopt-disk': ['isDirectory'],
   'apt-install': ['version'],
   refresh: ['isDevmode'],
   'write-patch': ['retryS'],
@@ -63,5 +65,7 @@ export const VARIANTS: readonly string[] = Object.keys(COMMAND_LINES).flatMap((o
 export function isPrinted(variant: string, packaging: CommandPackaging): boolean {
   // For a virtual machine, `isShared` does not change the line.
   if (NOT_PRINTED[packaging].includes(variant) || variant === 'kill-instance+isVm+isShared') return false;
+  // Only a directory can be found empty.
+  if (variant === 'set-disk-aside+isEmpty') return false;
   return !(packaging === 'snap' ? PACKAGES_ONLY : SNAP_ONLY).includes(variant.replace(/\+.*/, ''));
 }
