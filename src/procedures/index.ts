@@ -1,5 +1,6 @@
 /** The registry of all procedures, with their rules and their text. */
 import type { UnmetCondition, VerificationInput } from '../domain/verification/index.ts';
+import { checkPlacement } from '../domain/verification/placement.ts';
 import { renewCertificate } from './renew-certificate/rules.ts';
 import { evacuate, restore } from './evacuate/rules.ts';
 import { hold, unhold } from './hold/rules.ts';
@@ -128,5 +129,5 @@ export function getMessages<N extends RunType>({
 /** Returns the unmet conditions of a plan's final state. */
 export function listUnmetConditions(input: VerificationInput): readonly UnmetCondition[] {
   const procedure = readProcedure(input.plan);
-  return getRules(procedure).verify(input, procedure);
+  return [...checkPlacement(input), ...getRules(procedure).verify(input, procedure)];
 }

@@ -417,7 +417,9 @@ describe('an approved plan', () => {
     const before = observe().members[0].facts.instances.running;
     const instances = { running: [...before, { pid: 77, name: 'shop_web' }] };
     const own = { raft: buildRaft('voter', 'spare'), clusterList: buildClusterList(), instances, ...facts };
-    const { observation, diagnosis } = aPlanInput(observe(SILENT, { facts: own }, { row }));
+    const [m1] = observe(SILENT, { facts: own }, { row }).members;
+    const others = observe(SILENT, { facts: { ...own, instances: NO_INSTANCES, ...facts } }, { row });
+    const { observation, diagnosis } = aPlanInput({ ...others, members: others.members.with(0, m1) });
     const baseline = { ...approved.baseline, instances: [{ member: 'm1', pids: [77] }] };
     const input = { stepTypes: STEP_TYPES, plan: { ...approved, baseline }, observation, diagnosis };
     const unmet = listUnmetConditions({
@@ -432,6 +434,10 @@ describe('an approved plan', () => {
     expect(verify({}, {})).toEqual(['still-listed m1', 'still-listed m2']);
     expect(verify({ raft: buildRaft('voter', 'voter', 'spare') })).toEqual(['still-listed m1', 'still-listed m2']);
     expect(verify({ instances: NO_INSTANCES })).toEqual(['instances-ended']);
+  });
+
+  test('is not verified while an instance runs on two survivors', () => {
+    expect(verify({ instances: { running: [{ pid: 77, name: 'shop_web' }] } })).toEqual(['finding null']);
   });
 });
 

@@ -17,6 +17,8 @@ interface FindingRefusals {
     readonly finding: FindingTitleData;
     readonly as: 'title' | 'sentence' | 'what-is-wrong' | 'before-version-change';
   };
+  /** A move in progress or an unread member hides whether these instances have a finding. `names` are process names. */
+  'instances-unsettled': { readonly names: readonly string[] };
 }
 
 interface StopGateRefusals {

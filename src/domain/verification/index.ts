@@ -14,6 +14,7 @@ import { checkCluster } from './cluster.ts';
 import { checkHost } from './host.ts';
 import { listInstancesAtStart } from './instances.ts';
 import { checkMember } from './member.ts';
+import { listMisplacedInstances, trackUnsettled } from './placement.ts';
 import type { VerificationInput, StartRecord, UnmetCondition, VerifyHistory } from './types.ts';
 import { isLive } from '../cluster/freshness.ts';
 
@@ -29,11 +30,13 @@ const TIMEOUT_MARGIN_MS = 10_000;
 const SELF_REFRESH_PAUSE_MS = 65_000;
 
 export function buildStartRecord(observation: ClusterObservation, diagnosis: Diagnosis): StartRecord {
+  const misplaced = listMisplacedInstances(diagnosis);
   return {
     heartbeats: getHeartbeats(diagnosis),
     pids: perMember(observation.members, ({ facts }) => facts?.process?.pid ?? null),
     bootIds: perMember(observation.members, ({ facts }) => facts?.bootId ?? null),
     instances: listInstancesAtStart(observation),
+    ...(misplaced.length > 0 && { misplaced }),
   };
 }
 
@@ -66,10 +69,12 @@ export function updateVerifyHistory(
   const affected =
     targets.length === 0 ? diagnosis.members.map(({ member }) => member) : targets.map(({ member }) => member);
   const allReady = affected.every((name) => getPhase(diagnosis, name) === 'serving');
-  if (!allReady || history.allReadyAt !== null) return { ...history, heartbeats, heartbeatsAtReady };
+  const unsettled = trackUnsettled(history, observation, diagnosis);
+  if (!allReady || history.allReadyAt !== null) return { ...history, heartbeats, heartbeatsAtReady, unsettled };
   return {
     ...history,
     heartbeats,
+    unsettled,
     allReadyAt: observation.startedAt,
     heartbeatsAtReady: observed,
     restarts: perMember(

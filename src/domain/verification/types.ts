@@ -15,6 +15,8 @@ export interface StartRecord {
   readonly pids: Readonly<Record<string, number | null>>;
   readonly bootIds: Readonly<Record<string, string | null>>;
   readonly instances: readonly InstanceAtStart[];
+  /** The instances that already ran twice or on the wrong member, or lacked their disk. Absent if there were none. */
+  readonly misplaced?: readonly string[];
 }
 
 export interface InstanceAtStart {
@@ -58,6 +60,8 @@ export interface VerifyHistory {
   readonly heartbeatsAtReady: Readonly<Record<string, number | null>>;
   /** systemd's `NRestarts` for each member at the time all members were ready. */
   readonly restarts: Readonly<Record<string, number | null>>;
+  /** The instances that could not be judged in any probe so far. Absent until one has read the records. */
+  readonly unsettled?: readonly string[] | undefined;
 }
 
 /** An unmet condition. `lasting` means that waiting cannot fix it. */

@@ -67,6 +67,7 @@ const RUN_START_SCHEMA = z.looseObject({
   heartbeats: BY_MEMBER,
   pids: BY_MEMBER,
   bootIds: z.record(z.string(), z.string().nullable()).default({}),
+  misplaced: z.array(z.string()).exactOptional(),
   instances: z
     .array(
       z.object({

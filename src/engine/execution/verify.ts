@@ -4,6 +4,8 @@
  */
 import { listUnmetConditions } from '../../procedures/index.ts';
 import { listReadiness } from '../../domain/verification/instance-changes.ts';
+import { awaitsMove } from '../../domain/verification/placement.ts';
+import { OPERATION_WAIT_MS } from '../../domain/maintenance/running-operations.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { createVerifyHistory, updateVerifyHistory, computeVerifyTimeoutMs } from '../../domain/verification/index.ts';
 import { STEP_TYPES } from '../../lxd/steps.ts';
@@ -74,9 +76,12 @@ export async function verifyRun(context: RunContext, run: Run): Promise<RunOutco
       if (draining.aborted || after.abortRequestedBy !== null || !hasLease(context)) continue;
       return buildStepFailureOutcome(after, due);
     }
-    if (unmet.some(({ lasting }) => lasting) || hasTimedOut(context, times, snapshot))
+    // A user's move gets as long as at a gate. If the lease cannot be extended, the run fails to confirm it at the end.
+    const isMoving = unmet.every(awaitsMove) && deps.clock.monotonicMs() - times.begun < OPERATION_WAIT_MS;
+    if (isMoving) await extendLease(context, run, READY_TIMEOUT_MS);
+    else if (unmet.some(({ lasting }) => lasting) || hasTimedOut(context, times, snapshot))
       return buildVerifyFailureOutcome(run.plan, unmet, snapshot.diagnosis.findings);
-    const delayMs = history.allReadyAt === null ? PROBE_INTERVAL_MS : READY_PROBE_INTERVAL_MS;
+    const delayMs = history.allReadyAt === null || isMoving ? PROBE_INTERVAL_MS : READY_PROBE_INTERVAL_MS;
     await deps.timers.sleep(delayMs, draining);
   }
 }

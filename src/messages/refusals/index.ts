@@ -8,7 +8,8 @@ import { MEMBER_REFUSALS } from './members.ts';
 import { VERSION_CHANGE_REFUSALS } from './version-changes.ts';
 import type { RefusalMessages } from '../../text/refusal-messages.ts';
 import { VERSION_REFUSALS } from './versions.ts';
-import { formatStopBlocker } from '../../text/stop-gate.ts';
+import { listTruncated } from '../../text/grammar.ts';
+import { formatProcessName, formatStopBlocker } from '../../text/stop-gate.ts';
 import { PROCEDURE_REFUSALS } from '../../procedures/index.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
 
@@ -28,6 +29,8 @@ const REFUSAL_MESSAGES: RefusalMessages<RefusalParams['of']> = {
         return assertNever(as);
     }
   },
+  'instances-unsettled': ({ names }) =>
+    `A move of ${listTruncated(names.map(formatProcessName))} has not been seen to end, so a lost disk or a second copy cannot be ruled out yet.`,
   'stop-blocked': ({ member, blocker }, pkg) => formatStopBlocker(member, blocker, pkg),
   'read-only': formatAccessProblem,
   'program-outdated': formatAccessProblem,

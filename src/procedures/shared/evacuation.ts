@@ -15,6 +15,7 @@ import { inPhase, type PlannerContext, type ReachedMember } from './planner-cont
 import { type Reason, refuseIf, refuseMembersIf } from './reasons.ts';
 import { getPlanRunId, type StageDraft } from './stage-drafts.ts';
 import { checkMember } from '../../domain/verification/member.ts';
+import { listCopyingInstances } from '../../domain/verification/placement.ts';
 import type { UnmetCondition, VerificationInput } from '../../domain/verification/types.ts';
 import { assessMemberStop, isWorkInProgress, toStopReason } from './stop-reasons.ts';
 import { parseReleaseVersion } from '../../domain/observation/release.ts';
@@ -65,14 +66,16 @@ export function guardOneMember(context: PlannerContext, name: MemberName): reado
     : [...guardIdentities(context), ...guardCopies(context), ...guardOnline([requireReached(context, name)])];
 }
 
-/** LXD would start an instance although a copy that it does not know about is running. */
+/** LXD would start an instance although a copy that it does not know about is running, or move the wrong disk. */
 export function guardCopies({ input, reached }: PlannerContext): readonly Reason[] {
   const copies = input.diagnosis.findings
     .filter((one) => risksSecondCopy(one) || one.kind === 'instance-unverified')
     .map((finding): Reason => ({ code: 'recover-first', says: { of: 'finding', finding, as: 'sentence' } }));
+  const names = listCopyingInstances(reached);
+  const copying = refuseIf(names.length > 0, 'recover-first', { of: 'instances-unsettled', names });
   return [
     // A move in progress refuses no plan, because the gate waits for it.
-    ...copies.filter((reason) => input.gateWaitedMs !== undefined || !isWorkInProgress(reason)),
+    ...[...copies, ...copying].filter((reason) => input.gateWaitedMs !== undefined || !isWorkInProgress(reason)),
     ...refuseMembersIf(reached, ({ facts }) => facts.instances === null, 'probe-incomplete', 'processes-unread'),
   ];
 }

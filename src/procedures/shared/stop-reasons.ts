@@ -25,5 +25,5 @@ export function toStopReason(member: MemberName, blocker: StopBlocker): Reason {
 /** Whether the reason is a user's work in progress, which ends by itself. */
 export function isWorkInProgress({ says }: Reason): boolean {
   if (says.of === 'finding') return says.finding.kind === 'instance-unverified' && says.finding.says.of === 'moving';
-  return says.of === 'stop-blocked' && says.blocker.kind === 'operations';
+  return says.of === 'instances-unsettled' || (says.of === 'stop-blocked' && says.blocker.kind === 'operations');
 }
