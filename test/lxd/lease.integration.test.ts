@@ -49,7 +49,7 @@ async function acquireConcurrently(root: FakeMemberRoot, claims: readonly LockCl
   );
 }
 
-describeEachPackaging(({ pkg, members, commonDir, databaseDir }) => {
+describeEachPackaging(({ members, commonDir, databaseDir }) => {
   const LOCK_FILE = `${commonDir}/lockstep/marker`;
 
   describe('lock file on a member', () => {
