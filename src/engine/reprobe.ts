@@ -3,6 +3,7 @@ import type { Triage } from '../domain/remediation/triage.ts';
 import type { ClusterObservation } from '../domain/observation/observation.ts';
 import type { PlanInput } from '../planner/index.ts';
 import { diagnose } from '../advice/triage.ts';
+import type { StageGate } from '../domain/plan/step.ts';
 import type { Run } from '../domain/run/run.ts';
 import type { RunContext } from './run-context.ts';
 import { isStrategy } from '../domain/common/strategy-names.ts';
@@ -30,7 +31,7 @@ export async function reprobeCluster({ deps, cluster }: RunContext): Promise<Run
 }
 
 /** Probes for a decision about the run's plan, which for some operations needs more facts than the probe has. */
-export async function reprobeForPlan(context: RunContext, { plan }: Run): Promise<RunSnapshot> {
+export async function reprobeForPlan(context: RunContext, { plan }: Run, gate?: StageGate): Promise<RunSnapshot> {
   const { deps, cluster } = context;
   const members = cluster.members.map(({ name }) => name).filter((name) => !listSkippedMembers(plan).includes(name));
   const procedure = readProcedure(plan);
@@ -38,7 +39,7 @@ export async function reprobeForPlan(context: RunContext, { plan }: Run): Promis
   const probing = reprobeCluster(context);
   const [snapshot, maintenance, raftLogs] = await Promise.all([
     probing,
-    needsMaintenanceFacts?.(procedure) ? deps.maintenance?.read(cluster, members, procedure, probing) : undefined,
+    needsMaintenanceFacts?.(procedure, gate) ? deps.maintenance?.read(cluster, members, procedure, probing) : undefined,
     needsRaftLogs ? deps.raftLogs?.read(cluster, members) : undefined,
   ]);
   return { ...snapshot, ...(maintenance && { maintenance }), ...(raftLogs && { raftLogs }) };

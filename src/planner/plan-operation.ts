@@ -7,6 +7,7 @@ import { findBlockers, getRules } from '../procedures/index.ts';
 import type { StepTraitsByKind } from '../domain/plan/step-type.ts';
 import type { StageGate } from '../domain/plan/step.ts';
 import { type ClusterAccess, findAccessProblems } from '../domain/policy/member-access.ts';
+import { guardNextStop, type NextStop } from '../procedures/shared/next-stop.ts';
 import { buildPlannerContext, type PlannerContext, type StrategyInput } from '../procedures/shared/planner-context.ts';
 import type { Reason } from '../procedures/shared/reasons.ts';
 import { adviseAccess, toAccessReason } from './access.ts';
@@ -76,7 +77,12 @@ function suggestNextStep(
   return selectRefusalAdvice(context, cluster, { reasons, possible: null, defaultBlockers: [] }, request);
 }
 
-/** Returns why the gate is closed, or an empty list if the step may be sent. */
+/** Returns why the stage must not stop its daemons now, or an empty list. No procedure can opt out of this. */
+export function checkStopGate(input: StrategyInput, procedure: PlannedProcedure, next: NextStop): readonly Reason[] {
+  return guardNextStop(buildPlannerContext(input), next, getRules(procedure).declaresOutage);
+}
+
+/** Returns which of the conditions that the procedure has added to the stage's gate are not met. */
 export function checkStageGate(
   input: StrategyInput,
   procedure: PlannedProcedure,

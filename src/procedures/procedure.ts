@@ -33,8 +33,8 @@ export interface Suggestion {
 export interface ProcedureRules<N extends RunType> {
   /** Lists what the cluster's packaging must have. Without it, the request is refused before any other rule runs. */
   readonly requires?: (request: ProcedureRequest<N>) => readonly PackagingTrait[];
-  /** Whether `context.input.maintenance` must be read with each probe, except during verification. */
-  readonly needsMaintenanceFacts?: (request: ProcedureRequest<N>) => boolean;
+  /** Whether `context.input.maintenance` must be read with a probe for the plan, or with one for this gate. */
+  readonly needsMaintenanceFacts?: (request: ProcedureRequest<N>, gate?: StageGate) => boolean;
   /** The same for `context.input.raftLogs`, which a status probe does not have. */
   readonly needsRaftLogs?: true;
   /**
@@ -71,7 +71,7 @@ export interface ProcedureRules<N extends RunType> {
   readonly fields?: PlanPart<N, Partial<Pick<Plan, 'givenUp' | 'upgrade' | 'instancesPolicy'>>>;
   /**
    * Returns why the gate of a stage is closed, or an empty list. `stepMember` is the member whose step is about to be
-   * sent. Required if a stage has a gate.
+   * sent. Required if a stage has a gate. A stage that stops a daemon must pass `guardNextStop` as well.
    */
   readonly checkGate?: (
     context: PlannerContext,

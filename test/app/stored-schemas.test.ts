@@ -21,6 +21,7 @@ const START = JSON.stringify({
   baseline,
   heartbeats: { m1: 1 },
   pids: { m1: null },
+  stops: { online: ['m1'], impaired: ['m3'] },
   bootIds: { m1: 'b1' },
   instances: [],
 });
@@ -29,10 +30,11 @@ test('the stored start state of a run is read back unchanged', async () => {
   expect(await loadRunStart(storeWith(START), { id: 'r1' })).toEqual(JSON.parse(START));
 });
 
-test('a start state without boot IDs and instances still opens', async () => {
+test('a start state without the newer fields still opens', async () => {
   const stored = { baseline, heartbeats: {}, pids: {} };
   expect(await loadRunStart(storeWith(JSON.stringify(stored)), { id: 'r1' })).toEqual({
     ...stored,
+    stops: { online: [], impaired: [] },
     bootIds: {},
     instances: [],
   });

@@ -49,6 +49,8 @@ function createSite({ members, hasCeph = false, builds = { pair: 'fixed', from: 
     services: hasCeph ? addServices(simulation) : null,
     isCut: false,
     isLoaded: false,
+    /** How long a probe takes. */
+    probeMs: 0,
     /** The free GiB of each member's pool of 1,000 GiB. The default is 400. */
     poolFreeGib: {},
     /** More lines of each member's readings, for the pools that a test has added to the database. */
@@ -111,7 +113,8 @@ function createMemberPorts(sites, { clock, sleep, advanceTo }) {
       const site = sites[cluster.name];
       advanceTo(clock.nowMs());
       const probed = probeModel(site, cluster, (member) => isReachable(site, member), addHostParts(site));
-      if (site.isCut) await sleep(SSH_TIMEOUT_MS);
+      const durationMs = site.isCut ? SSH_TIMEOUT_MS : site.probeMs;
+      if (durationMs > 0) await sleep(durationMs);
       return { ...(site.isLoaded ? withOverload(probed) : probed), endedAt: clock.nowMs() };
     },
     exec: async (target, request) => {
@@ -166,6 +169,7 @@ export function startFleet(clusters, { slack, discord, webhook, outbox, onTurn =
   const { clock } = time;
   const { probe, exec, maintenance, raftLogs, offers, stager } = createMemberPorts(sites, time);
   const [database, locks, errors] = [createMemoryStore(), createFakeLocks(clock), []];
+  const failpoints = createFailpoints();
   let ids = 0;
 
   function start() {
@@ -180,7 +184,7 @@ export function startFleet(clusters, { slack, discord, webhook, outbox, onTurn =
         catalog: LXD_STEP_CATALOG,
         leaseClient: locks.of('here'),
         timers,
-        failpoints: createFailpoints(),
+        failpoints,
       },
       app: { prober, timers, offers, stager, webhook },
       slack,
@@ -205,6 +209,7 @@ export function startFleet(clusters, { slack, discord, webhook, outbox, onTurn =
     clock,
     store: database,
     locks,
+    failpoints,
     process: start(),
     skip: (ms: number) => time.skip(ms),
     async wait(seconds: number): Promise<void> {

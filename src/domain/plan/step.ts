@@ -24,8 +24,8 @@ export interface PlanStep {
 }
 
 /**
- * A condition that must hold on a fresh probe each time before a step of the stage is sent. The plan's operation
- * evaluates it.
+ * A condition that must hold on a fresh probe each time before a step of the stage is sent. The plan's procedure
+ * evaluates it. It adds to the gate that every stage has which may stop an online daemon.
  */
 export interface StageGate {
   /** Which of the operation's conditions to evaluate, such as `ok-to-stop`. */

@@ -1,13 +1,16 @@
 /** What each kind of step means for the daemon and the problems of its member. */
 import type { StepKind } from '../plan/step-kinds.ts';
+import type { PlanStage } from '../plan/step.ts';
 import type { Repair, RunEffect } from '../finding/problem-traits.ts';
 
 interface StepTraits {
   /** What it disrupts. */
   readonly effect: RunEffect | null;
   readonly repair: Repair | null;
-  /** The daemon ends during the step. The stop check of a plan follows from this trait. */
+  /** The daemon ends during the step. The stop check of a plan and the gate of the step follow from this trait. */
   readonly stopsDaemon?: true;
+  /** The member itself refuses the step if its daemon is online. */
+  readonly sparesOnline?: true;
   /** A new daemon starts during the step, or by itself afterward. */
   readonly startsDaemon?: true;
 }
@@ -17,7 +20,7 @@ const RESTARTS = { stopsDaemon: true, startsDaemon: true } as const;
 
 const STEP_TRAITS: Readonly<Record<StepKind, StepTraits>> = {
   'stop-serving': { effect: 'daemon', repair: null, stopsDaemon: true },
-  'stop-not-ready': { effect: 'daemon', repair: null, stopsDaemon: true },
+  'stop-not-ready': { effect: 'daemon', repair: null, stopsDaemon: true, sparesOnline: true },
   'stop-plain': { effect: 'daemon', repair: null, stopsDaemon: true },
   'write-patch': { effect: null, repair: 'version-change' },
   'remove-patch': { effect: null, repair: 'version-change' },
@@ -75,4 +78,17 @@ const STEP_TRAITS: Readonly<Record<StepKind, StepTraits>> = {
 export function getStepTraits(kind: string): StepTraits {
   const traits: Readonly<Partial<Record<string, StepTraits>>> = STEP_TRAITS;
   return traits[kind] ?? NEUTRAL;
+}
+
+/** Whether a step of the stage could stop a daemon that is online by then. */
+export function mayStopOnlineDaemon({ steps }: PlanStage): boolean {
+  return steps.map(({ call }) => getStepTraits(call.kind)).some((traits) => traits.stopsDaemon && !traits.sparesOnline);
+}
+
+/** Long enough for an election, and for a daemon that waits for the others to try again. */
+export const STOP_GATE_WAIT_S = 90;
+
+/** Returns how long the stage's gate may stay closed before the run pauses, or null if the stage has no gate. */
+export function findGateWaitS(stage: PlanStage): number | null {
+  return stage.gate?.waitS ?? (mayStopOnlineDaemon(stage) ? STOP_GATE_WAIT_S : null);
 }

@@ -37,6 +37,8 @@ import { checkRollout } from './rollout.ts';
 import { checkPostcondition } from '../send.ts';
 import { saveRunStart } from './start-record.ts';
 import { captureBaseline } from '../../planner/build-plan.ts';
+import { captureStopBaseline } from '../../procedures/shared/next-stop.ts';
+import { buildPlannerContext } from '../../procedures/shared/planner-context.ts';
 import { readProcedure } from '../../domain/plan/plan.ts';
 
 export type Admission =
@@ -69,6 +71,7 @@ export async function admit(context: RunContext, run: Run, { entry, onPassed }: 
     await saveRunStart(deps.store, run, {
       ...buildStartRecord(check.snapshot.observation, check.snapshot.diagnosis),
       baseline: captureBaseline(input, readProcedure(run.plan)),
+      stops: captureStopBaseline(buildPlannerContext(input), run.plan.stages),
     });
   }
   await grantLease(context, check.until);

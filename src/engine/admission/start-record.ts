@@ -12,12 +12,16 @@ import type { Run } from '../../domain/run/run.ts';
 import type { StartRecord } from '../../domain/verification/index.ts';
 import { META_KEYS } from '../../ports/meta-keys.ts';
 import type { Store } from '../../ports/store.ts';
+import type { StopBaseline } from '../../procedures/shared/next-stop.ts';
 import { requireMemberName } from '../../domain/common/ids.ts';
 import { parseJson } from '../../domain/common/json.ts';
 
 export interface RunStart extends StartRecord {
   readonly baseline: Baseline;
+  readonly stops: StopBaseline;
 }
+
+const NO_STOPS = { online: [], impaired: [] };
 
 export async function saveRunStart(store: Store, run: Run, start: RunStart): Promise<void> {
   await store.setMeta(META_KEYS.runStart(run.id), JSON.stringify(start));
@@ -29,7 +33,8 @@ export async function saveRunStart(store: Store, run: Run, start: RunStart): Pro
  */
 export async function loadRunStart(store: Store, run: Run): Promise<RunStart> {
   const text = await store.getMeta(META_KEYS.runStart(run.id));
-  if (text === null) return { baseline: run.plan.baseline, heartbeats: {}, pids: {}, bootIds: {}, instances: [] };
+  if (text === null)
+    return { baseline: run.plan.baseline, heartbeats: {}, pids: {}, bootIds: {}, instances: [], stops: NO_STOPS };
   const start = RUN_START_SCHEMA.safeParse(parseJson(text));
   if (!start.success) throw new Error(`saved start state of run ${run.id} is corrupt`, { cause: start.error });
   return start.data;
@@ -48,7 +53,7 @@ export async function loadInstanceEvidence(
 /** Saves which of the instances users have stopped so far. */
 export async function recordStoppedInstances(store: Store, run: Run, evidence: InstanceEvidence): Promise<void> {
   const instances = markStoppedInstances(evidence);
-  if (instances !== null) await saveRunStart(store, run, { ...evidence.start, baseline: evidence.baseline, instances });
+  if (instances !== null) await saveRunStart(store, run, { ...(await loadRunStart(store, run)), instances });
 }
 
 const member = z.string().transform(requireMemberName);
@@ -64,6 +69,7 @@ const RUN_START_SCHEMA = z.looseObject({
     lxcfs: z.array(z.looseObject({ member, pid: z.number().nullable(), serves: PIDS.exactOptional() })),
     changes: z.array(z.looseObject({ member, ids: z.array(z.string()) })),
   }),
+  stops: z.object({ online: z.array(member), impaired: z.array(z.string()) }).default(NO_STOPS),
   heartbeats: BY_MEMBER,
   pids: BY_MEMBER,
   bootIds: z.record(z.string(), z.string().nullable()).default({}),

@@ -1,19 +1,27 @@
 /**
- * Evaluates the gate of a stage on fresh probes, immediately before a step is sent. A postcondition check never waits
- * for the gate, because the step itself may have closed it.
+ * Evaluates the gate of a stage on fresh probes, immediately before a step is sent. Every stage that may stop an online
+ * daemon has one, to which its procedure can add conditions. A postcondition check never waits for the gate, because the
+ * step itself may have closed it.
  */
 import { canonicalJson } from '../../domain/common/canonical-json.ts';
 import { memberNames } from '../../domain/common/ids.ts';
 import { risksSecondCopy } from '../../domain/finding/finding.ts';
 import { OPERATION_WAIT_MS } from '../../domain/maintenance/running-operations.ts';
 import type { RunEvent } from '../../domain/timeline/event-payloads.ts';
-import { checkStageGate } from '../../planner/plan-operation.ts';
+import { checkStageGate, checkStopGate } from '../../planner/plan-operation.ts';
 import type { Run } from '../../domain/run/run.ts';
-import { getStepTraits } from '../../domain/run/step-traits.ts';
+import { findGateWaitS, getStepTraits, mayStopOnlineDaemon } from '../../domain/run/step-traits.ts';
 import { checkInstances } from '../../domain/verification/instances.ts';
 import type { UnmetCondition } from '../../domain/verification/types.ts';
 import type { Reason } from '../../procedures/shared/reasons.ts';
-import { listRunSteps, mayHaveRun, requireStepRecord, type Step } from '../../domain/run/steps.ts';
+import {
+  listRunSteps,
+  listStageRecords,
+  mayHaveRun,
+  mayHaveTakenEffect,
+  requireStepRecord,
+  type Step,
+} from '../../domain/run/steps.ts';
 import { buildPlannerContext, type StrategyInput } from '../../procedures/shared/planner-context.ts';
 import { findShutdownDelay } from '../../procedures/shared/shutdown.ts';
 import { isWorkInProgress } from '../../procedures/shared/stop-reasons.ts';
@@ -21,7 +29,7 @@ import { formatShutdownDelay } from '../../messages/plans/shutdown.ts';
 import { formatStageTitle } from '../../messages/plans/stages.ts';
 import { formatRefusalReason } from '../../messages/refusals/index.ts';
 import { checkPermission } from '../admission/permission.ts';
-import { loadInstanceEvidence, recordStoppedInstances } from '../admission/start-record.ts';
+import { loadInstanceEvidence, loadRunStart, recordStoppedInstances } from '../admission/start-record.ts';
 import { computeStageLeaseMs, extendLease } from '../lease/run-lease.ts';
 import { buildPlanInput, reprobeForPlan, type RunSnapshot } from '../reprobe.ts';
 import type { RunContext } from '../run-context.ts';
@@ -50,9 +58,10 @@ const PROBES_IN_PROGRESS = new WeakMap<RunContext, Promise<RunSnapshot>>();
  * The parallel steps of a stage share one probe. A member runs one command at a time, so with a probe for each, the first
  * step would wait behind the other steps' probes until it is too late to send it.
  */
-function joinProbe(context: RunContext, run: Run): Promise<RunSnapshot> {
+function joinProbe(context: RunContext, run: Run, { stage }: Step): Promise<RunSnapshot> {
   const probe =
-    PROBES_IN_PROGRESS.get(context) ?? reprobeForPlan(context, run).finally(() => PROBES_IN_PROGRESS.delete(context));
+    PROBES_IN_PROGRESS.get(context) ??
+    reprobeForPlan(context, run, stage.gate).finally(() => PROBES_IN_PROGRESS.delete(context));
   PROBES_IN_PROGRESS.set(context, probe);
   return probe;
 }
@@ -63,9 +72,10 @@ function joinProbe(context: RunContext, run: Run): Promise<RunSnapshot> {
  */
 export async function awaitGate(context: RunContext, run: Run, step: Step): Promise<GateResult> {
   const { gate } = step.stage;
-  if (gate === undefined) return { kind: 'open', isExplained: false };
+  const waitS = findGateWaitS(step.stage);
+  if (waitS === null) return { kind: 'open', isExplained: false };
   const { deps, draining, journal } = context;
-  if (gate.isCheckpoint && !mayHaveRun(requireStepRecord(run, step))) {
+  if (gate?.isCheckpoint && !mayHaveRun(requireStepRecord(run, step))) {
     const why = await checkPermission(context, run, { scope: 'all', at: deps.clock.nowMs() });
     if (why !== null) return { kind: 'closed', why: [why] };
   }
@@ -73,13 +83,13 @@ export async function awaitGate(context: RunContext, run: Run, step: Step): Prom
   let closedAt: number | undefined;
   let faultySince: number | undefined;
   for (;;) {
-    const snapshot = await joinProbe(context, run);
+    const snapshot = await joinProbe(context, run, step);
     const now = deps.clock.monotonicMs();
     if (draining.aborted || (await journal.read()).abortRequestedBy !== null) return { kind: 'interrupted' };
     const waitedMs = now - (closedAt ?? now);
     const input = { ...buildPlanInput(context, run, snapshot), approved: run.plan, gateWaitedMs: waitedMs };
-    const blockers = checkStageGate(input, readProcedure(run.plan), gate, step.member);
-    const unmet = gate.checksInstances ? await checkStoppedMembers(context, snapshot) : [];
+    const blockers = await findBlockers(context, run, step, input);
+    const unmet = gate?.checksInstances ? await checkStoppedMembers(context, snapshot) : [];
     if (blockers.length + unmet.length === 0) {
       const delay = explainShutdownDelay(input, step);
       if (delay !== null || closedAt !== undefined) await showWait(context, delay);
@@ -93,8 +103,7 @@ export async function awaitGate(context: RunContext, run: Run, step: Step): Prom
     const isFirst = closedAt === undefined;
     closedAt ??= now;
     faultySince = unmet.length === 0 && blockers.every(isWorkInProgress) ? undefined : (faultySince ?? now);
-    const [since, limitMs] =
-      faultySince === undefined ? [closedAt, OPERATION_WAIT_MS] : [faultySince, gate.waitS * 1000];
+    const [since, limitMs] = faultySince === undefined ? [closedAt, OPERATION_WAIT_MS] : [faultySince, waitS * 1000];
     if (isLasting(blockers, unmet) || now - since >= limitMs) {
       const failures = unmet.map((condition) => ({ code: 'unmet', unmet: condition }) as const);
       // Harmed instances and stray copies are the cause. The other reasons of the same probe might have passed.
@@ -103,10 +112,29 @@ export async function awaitGate(context: RunContext, run: Run, step: Step): Prom
     }
     if (!isFirst || now - startedAt >= SHOW_AFTER_MS)
       await showWait(context, [{ code: 'gate-waits', title, reasons, waitS: limitMs / 1000 }]);
-    // The stage's lease covers only `gate.waitS`. If it cannot be extended, it expires and the step is not sent.
-    if (waitedMs > gate.waitS * 1000) await extendLease(context, run, computeStageLeaseMs(context, step.stage));
+    // The stage's lease covers only `waitS`. If it cannot be extended, it expires and the step is not sent.
+    if (waitedMs > waitS * 1000) await extendLease(context, run, computeStageLeaseMs(context, step.stage));
     if ((await deps.timers.sleep(PROBE_INTERVAL_MS, draining)) === 'aborted') return { kind: 'interrupted' };
   }
+}
+
+/** Returns the procedure's reasons or those of the stop check, because both may describe the same fault. */
+async function findBlockers(
+  context: RunContext,
+  run: Run,
+  { stage, member }: Step,
+  input: StrategyInput,
+): Promise<readonly Reason[]> {
+  const { plan } = run;
+  const procedure = readProcedure(plan);
+  const added = stage.gate === undefined ? [] : checkStageGate(input, procedure, stage.gate, member);
+  if (!mayStopOnlineDaemon(stage) || !added.every(isWorkInProgress)) return added;
+  const unsafe = checkStopGate(input, procedure, {
+    stages: plan.stages.slice(plan.stages.findIndex(({ steps }) => steps[0]?.id === stage.steps[0]?.id)),
+    hasBegun: listStageRecords(run, stage).some(mayHaveTakenEffect),
+    baseline: (await loadRunStart(context.deps.store, run)).stops,
+  });
+  return unsafe.length > 0 ? unsafe : added;
 }
 
 /** Checks the instances of the members whose daemon the run has already stopped. */

@@ -12,6 +12,7 @@ import { memberNames, requireRunId, type MemberName, type RunId } from '../../do
 import { listSkippedMembers } from '../../domain/plan/plan.ts';
 import type { PlanStage } from '../../domain/plan/step.ts';
 import { isEnded, type Run } from '../../domain/run/run.ts';
+import { findGateWaitS } from '../../domain/run/step-traits.ts';
 import type { RunEvent } from '../../domain/timeline/event-payloads.ts';
 import { findStepType } from '../../domain/plan/step-type.ts';
 import { findPollLimitMs, STEP_TYPES } from '../../lxd/steps.ts';
@@ -31,8 +32,9 @@ export const VERIFY_LEASE_MS = 600_000;
 const ADMISSION_LEASE_MS = 300_000;
 
 /** Returns the lease duration that the stage needs, in ms. */
-export function computeStageLeaseMs(context: RunContext, { steps, gate }: PlanStage): number {
-  const gateMs = (gate?.waitS ?? 0) * 1000;
+export function computeStageLeaseMs(context: RunContext, stage: PlanStage): number {
+  const { steps } = stage;
+  const gateMs = (findGateWaitS(stage) ?? 0) * 1000;
   // Other polled steps renew the lease as they go.
   const downMs = steps.map((step) =>
     findStepType(STEP_TYPES, step)?.interruptsHost ? (findPollLimitMs(step) ?? 0) : 0,

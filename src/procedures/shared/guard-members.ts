@@ -58,7 +58,7 @@ const ACCESS_FAILURES = [
 ] as const;
 type AccessFailure = (typeof ACCESS_FAILURES)[number] | 'member-unreachable';
 
-function guardReach(context: PlannerContext): readonly Reason[] {
+export function guardReach(context: PlannerContext): readonly Reason[] {
   const unread = context.members.filter(({ facts }) => facts === null);
   const getAccessFailure = (name: string): AccessFailure =>
     ACCESS_FAILURES.find((kind) =>

@@ -4,10 +4,11 @@
  * already known to be blocked.
  */
 import { ignoresExpiry, toleratesExpiry } from '../../domain/cluster/certificate.ts';
-import { isReady } from '../../domain/cluster/liveness.ts';
+import { isOnline, isReady } from '../../domain/cluster/liveness.ts';
 import { findNewestFatal, isSkewFailure } from '../../domain/diagnosis/facts/log-analysis.ts';
 import type { RefusalCode } from '../../domain/finding/refusal-codes.ts';
 import type { FindingKind } from '../../domain/finding/finding-kinds.ts';
+import { getBlockerCheck } from '../../domain/maintenance/stop-gate.ts';
 import { compareVersions, listLtsSeriesBetween, findTrack } from '../../domain/observation/release.ts';
 import { guardFindings, guardHealth } from '../shared/guard-health.ts';
 import { guardMembers } from '../shared/guard-members.ts';
@@ -16,6 +17,7 @@ import { guardCounts, guardLatentSkew, guardRunning } from '../shared/guard-vers
 import { guardVersionFindings } from '../shared/plan-stops.ts';
 import { inPhase, type PlannerContext, type ReachedMember } from '../shared/planner-context.ts';
 import { refuseMembersIf, refuseIf, dedupeReasons, type Reason } from '../shared/reasons.ts';
+import { assessMemberStop, toStopReason } from '../shared/stop-reasons.ts';
 import type { VersionChange } from '../shared/version-change.ts';
 import { guardZfs } from './preflight.ts';
 import { isReleaseBroken, listUnconfigured, resolveStagedChange } from './target.ts';
@@ -54,6 +56,19 @@ export function findUpgradeBlockers(context: PlannerContext): readonly Reason[] 
     ...refuseIf(change.rowFix !== 'none' && change.target.hasFix === null, 'unknown-version', { of: 'fix-unknown' }),
     ...refuseIf(change.rowFix === 'stuck', 'somebody-serves', { of: 'rows-stuck' }),
   ]);
+}
+
+/**
+ * Waits for users' operations on all members, because their restarts follow each other without another wait. Where
+ * members are already waiting for the upgrade, an operation may be unable to end before it.
+ */
+export function guardOperations(context: PlannerContext): readonly Reason[] {
+  if (inPhase(context, 'waiting').length > 0) return [];
+  return context.reached.filter(isOnline).flatMap(({ member }) =>
+    assessMemberStop(context, member, 'daemon')
+      .blockers.filter((blocker) => getBlockerCheck(blocker) === 'operations')
+      .map((blocker) => toStopReason(member, blocker)),
+  );
 }
 
 const ALREADY_ON_TARGET: readonly Reason[] = [{ code: 'in-step', says: { of: 'build-already' } }];

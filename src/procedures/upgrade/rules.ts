@@ -1,6 +1,6 @@
 /** The `upgrade` strategy moves the whole cluster to the LXD version that is staged on its members, in a single run. */
 import { buildVersionChangeTargets } from '../shared/version-change.ts';
-import { findUpgradeBlockers } from './guards.ts';
+import { findUpgradeBlockers, guardOperations } from './guards.ts';
 import { buildUpgradeEffects, buildUpgradeFacts } from './effects.ts';
 import { buildUpgradeStages } from './stages.ts';
 import { requireStagedChange } from './target.ts';
@@ -15,8 +15,9 @@ export const upgrade: ProcedureRules<'upgrade'> = {
   stages: buildUpgradeStages,
   // With fewer than three voters, or if all members change at once, the outage needs no fault.
   declaresOutage: ({ offline, brokenLinks }) => offline.length + brokenLinks.length === 0,
-  // The gates between the batches have only the engine's check of the instances.
-  checkGate: () => [],
+  needsMaintenanceFacts: (_request, gate) => gate?.check === 'idle',
+  // Users' operations may hang on an upgraded member, so no later batch waits for them.
+  checkGate: (context, { check }) => (check === 'idle' ? guardOperations(context) : []),
   targets: (context) => buildVersionChangeTargets(context, requireStagedChange(context)),
   effects: buildUpgradeEffects,
   fields: (context) => ({ upgrade: buildUpgradeFacts(context) }),

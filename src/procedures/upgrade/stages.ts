@@ -1,5 +1,6 @@
 /** The stages of an upgrade: prepare all members first, then install the new snap batch by batch. */
 import { isOnline } from '../../domain/cluster/liveness.ts';
+import { STOP_GATE_WAIT_S } from '../../domain/run/step-traits.ts';
 import { buildBackupStage, getPlanRunId, type StageDraft } from '../shared/stage-drafts.ts';
 import { withHealingDisabled } from '../shared/healing.ts';
 import { listStuckMembers, type VersionChange } from '../shared/version-change.ts';
@@ -26,8 +27,6 @@ const UPGRADE_READY_TIMEOUT_S = 600;
 /** LXD retries an unavailable pool or network once a minute. */
 const RESOURCES_TIMEOUT_S = 75;
 const CLEANUP_TIMEOUT_S = 300;
-/** The upgraded members are waiting meanwhile, so this only allows for a user's operation to be recorded. */
-const GATE_WAIT_S = 30;
 
 export function buildUpgradeStages(context: PlannerContext): readonly StageDraft[] {
   const change = requireStagedChange(context);
@@ -94,7 +93,7 @@ function buildBatchStages(batches: readonly UpgradeBatch[], change: VersionChang
   return batches.flatMap((members, index) => {
     const rest = batches.slice(index + 1).flat();
     return [
-      { ...buildInstallStage(members, change), ...(index > 0 && buildInstanceGate(members)) },
+      { ...buildInstallStage(members, change), ...buildBatchGate(members, index) },
       {
         members: rest.length === 0 ? [] : members,
         paramsFor: (member) => ({
@@ -108,9 +107,13 @@ function buildBatchStages(batches: readonly UpgradeBatch[], change: VersionChang
   });
 }
 
-function buildInstanceGate([first]: UpgradeBatch): Pick<StageDraft, 'gate'> {
+/** The first batch waits for users' operations, and each later one checks that the earlier ones have kept their instances. */
+function buildBatchGate([first]: UpgradeBatch, index: number): Pick<StageDraft, 'gate'> {
   if (first === undefined) return {};
-  return { gate: { check: 'instances', member: first.member, waitS: GATE_WAIT_S, checksInstances: true } };
+  const common = { member: first.member, waitS: STOP_GATE_WAIT_S };
+  return {
+    gate: index === 0 ? { ...common, check: 'idle' } : { ...common, check: 'instances', checksInstances: true },
+  };
 }
 
 function buildCheckStagedStage(members: readonly ReachedMember[]): StageDraft {
