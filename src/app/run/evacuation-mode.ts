@@ -6,7 +6,6 @@ import {
   EVACUATION_MODES,
   type EvacuationMode,
   type EvacuationOptions,
-  withEvacuationMode,
 } from '../../domain/plan/operations/evacuation.ts';
 import { formatRequestCommand, type OperationRequest } from '../../domain/plan/operations/requests.ts';
 import { formatExclusiveOptions } from '../../messages/answers/parse-errors.ts';
@@ -37,7 +36,7 @@ export function listModeChoices(
   const modes = new Set(result.reasons.flatMap(({ says }) => ('choices' in says ? says.choices : [])));
   return [...modes].map((mode) => {
     const words = [
-      formatRequestCommand(result.cluster, { ...request, options: withEvacuationMode(request.options, mode) }),
+      formatRequestCommand(result.cluster, { ...request, options: { ...request.options, [mode]: true } }),
       ...(at === null ? [] : ['--at', quoteIfNeeded(at)]),
       ...(dryRun ? ['--dry-run'] : []),
       ...(reason === null ? [] : ['--reason', quoteIfNeeded(reason)]),

@@ -14,9 +14,12 @@ export function findEvacuationMode(options: EvacuationOptions): EvacuationMode |
   return EVACUATION_MODES.find((mode) => options[mode]) ?? null;
 }
 
-export function withEvacuationMode<Options extends object>(options: Options, mode: EvacuationMode): Options {
-  const others = Object.entries(options).filter(([name]) => !EVACUATION_MODES.some((known) => known === name));
-  return Object.fromEntries([...others, [mode, true]]) as Options;
+export function withEvacuationMode<Options extends EvacuationOptions>(
+  options: Options,
+  mode: EvacuationMode,
+): Omit<Options, EvacuationMode> & EvacuationOptions {
+  const { 'stop-instances': _all, 'stop-local': _local, 'move-instances': _moves, ...others } = options;
+  return { ...others, [mode]: true };
 }
 
 /** Only `--move-instances` lets the daemon copy a local disk. */
