@@ -224,6 +224,27 @@ const READERS: [string, string, Record<string, unknown>, string][] = [
     'web1@2027-01-04T15:00:00Z',
   ],
   [
+    'lib/stray-processes.sh',
+    'list_moving_labels default && echo "$moving_labels"',
+    {
+      operations: sync(
+        new Map([
+          [
+            'running',
+            [{ ...OPERATION, description: 'Migrating instance', resources: { instances: ['/1.0/instances/web1'] } }],
+          ],
+        ]),
+      ),
+    },
+    'web1',
+  ],
+  [
+    'lib/maintenance.sh',
+    'instance_path=/web1 instance_query=; set_instance_config user.key value && printf %s "$instance_description"',
+    { web1: sync({ description: 'The "shop"', config: { description: 'other' } }) },
+    'The \\"shop\\"',
+  ],
+  [
     'lib/loaded-certificate.sh',
     'read_loaded_fingerprint && echo $loaded_fingerprint',
     { '1.0': sync(SERVER) },

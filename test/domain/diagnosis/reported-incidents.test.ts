@@ -38,7 +38,7 @@ function diagnoseAndPlan(spec, addRecord = (observation) => observation) {
 
 describe('errors in the log take precedence', () => {
   test.each([
-    [ZPOOL, /update or reboot the host/],
+    [ZPOOL, /Boot the previous kernel, or upgrade LXD/],
     ['Bind network address: listen tcp 192.168.1.90:8443: bind: cannot assign requested address', /ip -br address/],
     [
       'failed to apply update 55: UNIQUE constraint failed: storage_volumes.node_id',
