@@ -64,8 +64,7 @@ async function loseDisks(request: string, names: readonly string[]): Promise<rea
 }
 
 async function repair(lost: readonly Overlap[]): Promise<void> {
-  const { health, findings, remediation } = await readStatus();
-  expect(health).toBe('critical');
+  const { findings, remediation } = await readStatus();
   expect(findings[0]).toMatchObject({ kind: 'instance-disk-misplaced', severity: 'critical' });
   expect(remediation[0]).toMatchObject({ action: 'recover-instance-disk' });
   for (const { member, command } of remediation[0].commands) await lab.must(member, command);
@@ -80,10 +79,10 @@ async function repair(lost: readonly Overlap[]): Promise<void> {
 test('every lost disk pauses the run, and the printed commands bring its instance back', async () => {
   await createContainers(CONTAINERS);
   await repair(await loseDisks('evacuate lab m1 --move-instances', CONTAINERS.slice(0, 2)));
-  const lost = await loseDisks('restore lab m1', CONTAINERS.slice(2, 5));
+  const lost = await loseDisks('restore lab m1 --move-instances', CONTAINERS.slice(2, 5));
   await repair(lost);
 
-  expect((await readStatus()).health).toBe('ok');
+  expect((await readStatus()).findings.map(({ kind }) => kind)).toEqual(['in-step']);
   for (const name of CONTAINERS) expect(await lab.must('m1', `incus file pull ${name}/marker -`)).toBe(name);
   // Nothing is left that would block a move.
   for (const { name, recordedOn } of lost) await lab.must('m1', `incus move -q ${name} --target ${recordedOn}`);

@@ -17,6 +17,7 @@ const EXEMPT_PARTS = {
   'No recording has them. They replace the parts autostart, records and resources where curl is missing.':
     'autostart-text records-text resources-text',
   'It holds the fields of the part api, and has no exit code of its own.': 'api-fields',
+  'It is sent only while an instance has two volumes. instance-disks.test.ts has the cases.': 'volumes',
   'They have no time limit and no exit code. Only an outdated member program omits them, and it may run no plan.':
     INFALLIBLE_PARTS.join(' '),
 };
