@@ -26,6 +26,11 @@ export function readCodeBlocks(cards: readonly RenderedMessage[]): RemediationSt
 export const findData = (cards: readonly RenderedMessage[], kind: string) =>
   cards.findLast(({ data }) => data?.kind === kind)?.data;
 
+/** Returns the command of the last button, if the request was refused only for a missing choice. */
+export function findLastChoice(cards: readonly RenderedMessage[]): string | undefined {
+  return cards.findLast(({ data }) => data?.kind === 'refusal')?.message.actions.at(-1)?.command;
+}
+
 function requestsPlan(line: string): boolean {
   const [name] = line.split(' ');
   return name === 'recover' || isOperation(name);
@@ -62,8 +67,11 @@ export class AdviceTruth {
     this.#log(`VIOLATION ${violation.message}`);
   }
 
+  /** No advice may choose to copy local disks for the user, so a command that asks is judged by its answer. */
   async #preview(line: string): Promise<PlanData | RefusalData> {
-    const cards = await this.#service.typeOnLastProbe(`${line} --dry-run`);
+    const asked = await this.#service.typeOnLastProbe(`${line} --dry-run`);
+    const choice = findLastChoice(asked);
+    const cards = choice === undefined ? asked : await this.#service.typeOnLastProbe(choice);
     const answer = findData(cards, 'plan') ?? findData(cards, 'refusal');
     if (answer === undefined) throw new Violation('advised command is invalid', line);
     return answer;

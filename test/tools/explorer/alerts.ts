@@ -247,7 +247,7 @@ export async function exploreAlerts(story: AlertStory): Promise<Exploration> {
       if (until != null) mute.until = Date.parse(until);
     },
     async run({ line, pauses }) {
-      if (pauses) simulation.member(line.split(' ').at(-1)).instances.forEach((one) => (one.failedMoves = 1));
+      if (pauses) simulation.member(line.split(' ')[2]).instances.forEach((one) => (one.failedMoves = 1));
       const plan = (await service.type('alice', line)).findLast(({ data }) => data?.kind === 'plan');
       const stops = /stop (\d+) instance/.exec(plan?.message.actions[0].label)?.[1];
       const run = await service.store.findActiveRun('prod');

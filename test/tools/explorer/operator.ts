@@ -7,7 +7,7 @@ import { peekLog } from '../../simulator/model-readers.ts';
 import { REINSTALLATION, runCommand } from '../../simulator/model-shell.ts';
 import type { Simulation } from '../../simulator/simulation.ts';
 import { judgeHeadline } from './card-truth.ts';
-import { type AdviceTruth, findData, listRequests, readCodeBlocks } from './advice-truth.ts';
+import { type AdviceTruth, findData, findLastChoice, listRequests, readCodeBlocks } from './advice-truth.ts';
 import { hasSsh } from './hosts.ts';
 import type { Service } from './service.ts';
 import { demand, FENCE, type Truth, Violation } from './truth.ts';
@@ -118,7 +118,7 @@ export class Operator {
       this.#log(`  refused: ${reasons.map(({ text }) => text).join(' ')} Next: ${next}`);
       if (refusal !== undefined) await this.#advice.checkRefusal(refusal, line);
       // Reboots cover stopping in place, so the operator answers with the last choice, which moves the instances.
-      const choice = refusal?.message.actions.at(-1)?.command;
+      const choice = findLastChoice(cards);
       if (choice !== undefined) return this.request(choice, steps, beforeApproval);
       return reasons.map(({ code }) => code);
     }
