@@ -20,24 +20,28 @@ test.for(REGRESSIONS.map((one) => [one.name, one]))('%s', { timeout: 120_000 }, 
   expect(await expectNoViolation(story)).toEqual(expect.arrayContaining(reaches));
 });
 
-test.for(['reboot prod', 'reboot prod m2', 'restart prod', 'evacuate prod m2', 'renew-certificate prod'])(
-  '%s raises no alarm',
-  async (line) => {
-    const story = {
-      ...createIdleStory(1),
-      size: 3,
-      watchEveryS: 1,
-      actions: [
-        { kind: 'request', line, steps: Infinity },
-        { kind: 'wait', waitS: 20 },
-      ],
-    };
-    expect(await explore(story)).toMatchObject({
-      violation: null,
-      reached: expect.arrayContaining([`${line.split(' ')[0]} succeeded`]),
-    });
-  },
-);
+test.for([
+  'reboot prod',
+  'reboot prod m2',
+  'restart prod',
+  'evacuate prod m2 --stop-local',
+  'evacuate prod m2 --move-instances',
+  'renew-certificate prod',
+])('%s raises no alarm', async (line) => {
+  const story = {
+    ...createIdleStory(1),
+    size: 3,
+    watchEveryS: 1,
+    actions: [
+      { kind: 'request', line, steps: Infinity },
+      { kind: 'wait', waitS: 20 },
+    ],
+  };
+  expect(await explore(story)).toMatchObject({
+    violation: null,
+    reached: expect.arrayContaining([`${line.split(' ')[0]} succeeded`]),
+  });
+});
 
 test.for<[Story['series'], string, string]>([
   ['5.21', 'restart prod', 'users: refused by a daemon that waits'],
@@ -60,7 +64,7 @@ test.for<[Story['series'], string, string]>([
 test('an outage during a paused run opens an incident', async () => {
   const fault = (kind, members, waitS) => ({ kind: 'fault', fault: kind, members, waitS });
   const actions = [
-    { kind: 'request', line: 'reboot prod m2', steps: 1 },
+    { kind: 'request', line: 'reboot prod m2 --move-instances', steps: 1 },
     fault('ssh lost', ['m3'], 900),
     fault('crash', ['m1'], 300),
   ];
