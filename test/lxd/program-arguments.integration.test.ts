@@ -75,7 +75,7 @@ const ARGUMENTS: Record<string, readonly [string, RegExp]> = {
   schema: ['73', NUMBERS],
   seconds: ['1', NUMBERS],
   settles: YES,
-  stop: YES,
+  stop: ['local', /^(?:all|local)$/],
   sha256: ['a'.repeat(64), HASH],
   since: ['3600', NUMBERS],
   source: ['live', /^(?:live|disk)$/],
