@@ -92,7 +92,8 @@ test.each(['finishing', 'rolling back'])('status warns after an abort, and %s un
   const target = way === 'finishing' ? NEW : old;
   await abortAfterCanary();
   const { findings, remediation } = requireLastData(await type('status rehearsal'), 'status');
-  expect(remediation.map(({ instructions }) => instructions).join()).toContain(`upgrade rehearsal --to ${NEW}`);
+  expect(findings.map(({ kind }) => kind)).toContain('refresh-blocked-by-lxd');
+  expect(remediation[0]?.instructions).toContain(`upgrade rehearsal --to ${NEW}`);
   expect(findings).toContainEqual(expect.objectContaining({ kind: 'store-closed', severity: 'warning', members: ALL }));
   const end = await type(`upgrade rehearsal --to ${target}`, ...APPROVE);
   expect(requireLastData(end, 'run').state, getRunCardJson(end)).toBe('succeeded');

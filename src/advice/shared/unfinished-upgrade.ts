@@ -17,10 +17,14 @@ export function draftUpgradeDecision({ reached, input }: PlannerContext): StepDr
     input.cluster.name,
     isKnown && higher !== undefined ? { to: higher } : {},
   );
+  // A snap change that waits for the other members cannot end before this step, and `upgrade` does not wait for it.
+  const waiting = input.diagnosis.findings.flatMap(({ kind, members }) =>
+    kind === 'refresh-blocked-by-lxd' ? members : [],
+  );
   return {
     ...draftManual(
       'change-version',
-      memberNames(reached),
+      memberNames(reached).filter((member) => !waiting.includes(member)),
       `Finish or roll back the upgrade${choice}, which unblocks the snap store`,
     ),
     lockstep: { role: 'typed', command, request: buildRequest('upgrade') },

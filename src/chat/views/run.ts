@@ -178,10 +178,11 @@ function elapsedParts({ startedAt }: Run, now: number): readonly Part[] {
 function outcomeBlocks(run: Run, now: number): readonly Block[] {
   if (!isEnded(run.state)) return [];
   const took = formatRunDuration(run, now);
-  // A removal stops nothing, but starts the instances that it has rescued.
+  // A removal and a restore can start instances without stopping any.
   const isUntouched =
     run.plan.instancesStopped === 0 &&
     run.strategy !== 'remove' &&
+    run.strategy !== 'restore' &&
     (run.explanation ?? []).every((event) => event.code === 'not-in-step');
   const parts = [
     formatRecordedCountChange(run),

@@ -37,7 +37,10 @@ function getSubject({ call, member }: RunStep): MemberName | null {
 /** Reports hosts that may be down, members that are evacuated, and Ceph flags that the run has set. */
 export function listHostLeftovers(run: Run, { isEnding }: { readonly isEnding: boolean }): readonly RunEvent[] {
   const steps = listRunSteps(run);
-  const { cluster } = run.plan;
+  const { cluster, operation } = run.plan;
+  const options = operation?.options ?? {};
+  const disks =
+    'move-instances' in options && options['move-instances'] === true ? ({ movesDisks: true } as const) : {};
   const find = (kind: StepKind, member: MemberName): RunStep | undefined =>
     steps.find((step) => step.call.kind === kind && step.member === member);
   const progress = (kind: StepKind, member: MemberName): 'unplanned' | 'unsent' | 'sent' | 'done' => {
@@ -56,7 +59,7 @@ export function listHostLeftovers(run: Run, { isEnding }: { readonly isEnding: b
     return [
       ...(progress('reboot', member) === 'sent' ? [{ code: 'host-not-back', member, isEnding } as const] : []),
       ...(isEvacuated && restore !== 'done'
-        ? [{ code: 'still-evacuated', cluster, member, isPartial, isEnding } as const]
+        ? [{ code: 'still-evacuated', cluster, member, isPartial, isEnding, ...disks } as const]
         : []),
       ...(hasNoout ? [{ code: 'noout-left', member, osds: listOsds(run, member) } as const] : []),
     ];

@@ -251,6 +251,8 @@ interface LeftoverEvents {
     readonly member: MemberName;
     readonly isPartial: boolean;
     readonly isEnding: boolean;
+    /** The run was allowed to copy local disks, so the way back needs that too. */
+    readonly movesDisks?: true;
   };
   'copies-left': { readonly run: RunId; readonly members: readonly MemberName[] };
   'left-changed': LeftChange;

@@ -53,6 +53,10 @@ function getRemedies(pkg: Packaging): Readonly<Record<string, StepRemedy>> {
       fix: 'find out why they stopped',
       alternative: 'Mark the step as done only if users stopped them.',
     },
+    'not-running': {
+      fix: `start the instances that were left stopped with "${pkg.client} start"`,
+      alternative: 'Mark the step as done only if users stopped them.',
+    },
     'operation-running': WAIT,
     pinned: { fix: 'change the apt pin' },
     'records-changed': PLAN_AGAIN,

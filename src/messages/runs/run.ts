@@ -421,11 +421,12 @@ const EVENT_MESSAGES: EventFormatters<SentenceCode> = {
       ? `This run still holds snap refreshes on ${members.join(', ')}. To release the hold, run "${formatSnapCommand({ of: 'release-hold' })}".`
       : `This run may still hold snap refreshes on ${members.join(', ')}. Check with "snap list lxd". To release the hold, run "${formatSnapCommand({ of: 'release-hold' })}".`,
   'host-not-back': ({ member }) => `${member} has not come back from its reboot.`,
-  'still-evacuated': ({ cluster, member, isPartial, isEnding }) => {
+  'still-evacuated': ({ cluster, member, isPartial, isEnding, movesDisks }, pkg) => {
+    const restore = `restore ${cluster} ${member}${movesDisks === true ? ' --move-instances' : ''}`;
     const state = `${member} ${isPartial ? 'may be partly evacuated' : 'is still evacuated'}.`;
     // A failed evacuation can reset the member's state, and `status` then cannot tell that instances have moved.
     return isPartial && isEnding
-      ? richText`${state} Once all members are online, return any moved instances with ${lxdCommand(`restore ${cluster} ${member}`)}.`
+      ? richText`${state} ${pkg.product} finishes a request that it has begun. After that, and once all members are online, return any moved instances with ${lxdCommand(restore)}.`
       : state;
   },
   'copies-left': ({ run, members }, pkg) => formatTransferLeftovers(run, members, pkg),

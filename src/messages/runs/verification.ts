@@ -107,7 +107,7 @@ export function formatInstanceChanges(changes: readonly ChangedInstances[]): str
 export function formatInstanceRepairs({ repair, names, all }: RunEvent<'instances-repaired'>): string {
   const instances = formatNames(names, all);
   return repair === 'started'
-    ? `Lockstep started ${instances}, which should have been running.`
+    ? `Lockstep started ${instances}, which the evacuation or a failed move had left stopped.`
     : `A user moved or deleted ${instances} during the restore, so Lockstep ended what still ran on the old member.`;
 }
 

@@ -58,7 +58,11 @@ export const EVACUATE_MESSAGES: ProcedureMessages<'evacuate'> = {
 };
 
 function formatRestoreCommand(cluster: string, { members, options }: PlannedOperation<'evacuate'>): string {
-  return `restore ${cluster} ${members.join()}${options['move-instances'] ? ' --move-instances' : ''}`;
+  return `restore ${cluster} ${members.join()}${formatMoveOption(options)}`;
+}
+
+function formatMoveOption(options: { readonly 'move-instances'?: boolean }): string {
+  return options['move-instances'] === true ? ' --move-instances' : '';
 }
 
 export const RESTORE_MESSAGES: ProcedureMessages<'restore'> = {
@@ -77,7 +81,7 @@ export const RESTORE_MESSAGES: ProcedureMessages<'restore'> = {
           : `Complete the failed evacuation of ${member}, then restore it. ${pkg.product} can restore only an evacuated member.`,
       downtime: formatApiStaysUp(pkg),
       instances: formatRestoredInstances(details) || `${member} has no instances to move or start.`,
-      rollback: lxdCommand(`evacuate ${cluster} ${member}`),
+      rollback: lxdCommand(`evacuate ${cluster} ${member}${formatMoveOption(options)}`),
       warnings: listCopyWarnings(options, details.returning.length > 0),
       details: [
         ...details.returning.map((one) => `${formatInstance(one)} on ${one.from}: ${RETURNS[one.how]}.`),
