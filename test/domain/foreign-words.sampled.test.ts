@@ -41,7 +41,6 @@ const SNAP_KINDS: readonly FindingKind[] = [
   'newer-in-channel',
   'channel-differs',
   'refresh-failed',
-  'reboot-due',
   'channel-mismatch',
   'store-closed',
   'units-missing',
