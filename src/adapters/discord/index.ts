@@ -16,7 +16,7 @@ import { createMessageSender } from './deliver.ts';
 import { checkDiscord, type ConfiguredChannel } from './doctor.ts';
 import { toDeliveryFailure } from './errors.ts';
 import { createListener, type ListenerDeps, type Listener } from './listen.ts';
-import { fetchCurrentRoles, fetchDisplayName } from './people.ts';
+import { fetchCurrentRoles, fetchDisplayName, fetchGuildId } from './people.ts';
 import { buildRegistrationJson } from './registration.ts';
 import { createReplies } from './replies.ts';
 import {
@@ -80,7 +80,7 @@ export function createDiscordChat(options: DiscordOptions): ChatAdapter {
     platform: 'discord',
     ...sender,
     nameOf: ({ channel }, id) => fetchDisplayName(api, channel, id),
-    ...(guildId === null ? {} : { groupsOf: (id: string) => fetchCurrentRoles(api, guildId, id) }),
+    groupsOf: async (id) => fetchCurrentRoles(api, await listGuildIds(api, options), id),
     async start(chatApi: ChatApi) {
       const deps: ListenerDeps = {
         chatApi,
@@ -125,6 +125,14 @@ export function createDiscordChat(options: DiscordOptions): ChatAdapter {
     check: () =>
       checkDiscord({ api, guildId, channels: options.channels, commands: buildRegistrationJson(options.commands) }),
   };
+}
+
+/** Lists the servers from which commands are accepted. It needs no gateway, which may be down when a run starts. */
+async function listGuildIds(api: DiscordApi, { guildId, channels }: DiscordOptions): Promise<readonly string[]> {
+  if (guildId !== null) return [guildId];
+  const distinct = new Set(channels.map(({ channel }) => channel));
+  const found = await Promise.all([...distinct].map((channel) => fetchGuildId(api, channel)));
+  return [...new Set(found)].filter((id) => id !== null);
 }
 
 /** Whether the gateway is connected. Checks the shards, because the client keeps reporting ready after a disconnect. */

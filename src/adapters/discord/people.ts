@@ -47,20 +47,37 @@ export function toAddress({ id, parentId }: ChannelLocation): Address {
 }
 
 /**
- * Fetches a user's current roles, to check whether an earlier approval is still valid. Returns no roles if the user has
- * left the server, and null if the lookup fails. Never rejects.
+ * Fetches a user's current roles in these servers, to check whether an earlier approval is still valid. Returns null if
+ * a lookup fails, or no server is known. Never rejects.
  */
 export async function fetchCurrentRoles(
   api: Pick<DiscordApi, 'member'>,
-  guildId: string,
+  guildIds: readonly string[],
   id: string,
 ): Promise<readonly string[] | null> {
+  if (guildIds.length === 0) return null;
   try {
-    const { roles } = await api.member(guildId, id);
-    return roles.map((role) => `discord:role:${role}`);
-  } catch (error) {
-    return getHttpStatus(error) === 404 ? [] : null;
+    const roles = await Promise.all(guildIds.map((guildId) => fetchRoleIds(api, guildId, id)));
+    return roles.flat().map((role) => `discord:role:${role}`);
+  } catch {
+    return null;
   }
+}
+
+/** A user who has left the server has no roles. */
+async function fetchRoleIds(api: Pick<DiscordApi, 'member'>, guildId: string, id: string): Promise<readonly string[]> {
+  try {
+    return (await api.member(guildId, id)).roles;
+  } catch (error) {
+    if (getHttpStatus(error) === 404) return [];
+    throw error;
+  }
+}
+
+/** Returns the server that has the channel, or null if the lookup fails. */
+export async function fetchGuildId(api: Pick<DiscordApi, 'getChannel'>, channel: string): Promise<string | null> {
+  const found = await api.getChannel(channel).catch(() => null);
+  return found !== null && 'guild_id' in found ? (found.guild_id ?? null) : null;
 }
 
 /** Fetches a user's name in the channel's server. Returns null if the lookup fails. */
@@ -69,10 +86,10 @@ export async function fetchDisplayName(
   channel: string,
   id: string,
 ): Promise<string | null> {
+  const guildId = await fetchGuildId(api, channel);
+  if (guildId === null) return null;
   try {
-    const found = await api.getChannel(channel);
-    if (!('guild_id' in found) || found.guild_id === undefined) return null;
-    const { nick, user } = await api.member(found.guild_id, id);
+    const { nick, user } = await api.member(guildId, id);
     return nick ?? user.global_name ?? user.username;
   } catch {
     return null;

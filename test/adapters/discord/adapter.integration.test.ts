@@ -52,6 +52,13 @@ describe('the Discord adapter with the real discord.js', () => {
     expect(server.violations).toEqual([]);
   });
 
+  test.each([{}, { guildId: null }])('looks up the roles that a user has now, with %o', async (discord) => {
+    const { server, chat } = await startDiscordFixture({ discord, start: false });
+    expect(await chat.groupsOf(ADA)).toEqual([`discord:role:${APPROVERS}`]);
+    server.setRoles(ADA, []);
+    expect(await chat.groupsOf(ADA)).toEqual([]);
+  });
+
   test('replies in the thread in which a command was sent', async () => {
     const { server, inbound } = await startDiscordFixture({ handle: replyWithCardAndThread });
     server.slash(ADA, OPS, 'status', { cluster: 'prod' });

@@ -9,7 +9,7 @@ function createFailingApi(status: number): { member: () => Promise<never> } {
 
 test("returns a user's roles as groups, no groups if the user left the server, and null if Discord fails", async () => {
   const api = { member: async () => ({ roles: ['42', '7'] }) as never };
-  expect(await fetchCurrentRoles(api, 'G', 'U')).toEqual(['discord:role:42', 'discord:role:7']);
-  expect(await fetchCurrentRoles(createFailingApi(404), 'G', 'U')).toEqual([]);
-  expect(await fetchCurrentRoles(createFailingApi(500), 'G', 'U')).toBeNull();
+  expect(await fetchCurrentRoles(api, ['G'], 'U')).toEqual(['discord:role:42', 'discord:role:7']);
+  expect(await fetchCurrentRoles(createFailingApi(404), ['G'], 'U')).toEqual([]);
+  expect(await fetchCurrentRoles(createFailingApi(500), ['G'], 'U')).toBeNull();
 });
