@@ -1,10 +1,10 @@
 # Lockstep configuration. Copy this file to clusters.yaml and edit it. To use another path, set --config or LOCKSTEP_CONFIG.
 # Lockstep reports all errors in this file, with line numbers, before it connects to anything.
 
-# Links the accounts of one person, so that a requester cannot approve from another platform and each approver counts once.
+# Links the accounts of one person, so that others can approve their requests from another platform.
 # Grants no role, but the name can be used in roles, notify and breakGlass.
 people:                                 # optional
-  alice: [slack:U01ALICE, console:alice]
+  alice: [slack:U01ALICE, discord:2233, console:alice]
 
 # Retention of Lockstep's own records: older runs are archived and older exports are deleted. By default everything is kept.
 # keep: {runs: 400d, exports: 90d}
@@ -32,7 +32,7 @@ clusters:
       discord: "112233445566778899"
     notify: [slack:group:S01ONCALL]     # optional: who is @-mentioned when an incident opens
     # Without roles, everyone has read access and no one can make changes.
-    # ID formats: slack:U…, slack:group:S…, discord:ID, discord:role:ID, console:NAME, "*", or a name from people
+    # ID formats: slack:U…, slack:group:S…, discord:ID, discord:role:ID, console:LOGIN, "*", or a name from people
     roles:
       viewers: ["*"]
       operators: [console:alice, slack:U01ALICE]
@@ -42,7 +42,7 @@ clusters:
       required: 1                       # number of distinct approvers
       allowRequester: false             # whether requesters can approve their own runs
       # expires: 15m                    # default: 15m, and 1d for a scheduled run
-      console: true                     # whether console approvals count; console names are not authenticated
+      console: true                     # whether approvals from the shell and the console count
       breakGlass: []                    # who can approve alone, with a reason; flagged in the audit log
       # operations: {restart: {allowRequester: true}}   # rules for one kind of run
     changeWindow:                       # optional; runs cannot start outside this window

@@ -3,21 +3,17 @@
  * that all problems are reported at once.
  */
 import type { ClusterConfig } from '../domain/observation/cluster-config.ts';
-import { CONSOLE_APPROVALS, DISCORD_CHANNEL, type BaseDirs, pathSchema, SLACK_CHANNEL } from './clusters-schema.ts';
-import { readPeople, roleEntrySchema } from './people.ts';
+import { DISCORD_CHANNEL, type BaseDirs, pathSchema, SLACK_CHANNEL } from './clusters-schema.ts';
 import { type Field, findField } from './yaml-fields.ts';
-import { parseValidItems, tryParseField } from './yaml-schema.ts';
+import { tryParseField } from './yaml-schema.ts';
 
 export interface ClusterOutline extends Pick<ClusterConfig, 'channels'> {
   readonly name: string;
   /** The known_hosts file and the OpenSSH configuration, if they are set. */
   readonly sshFiles: readonly string[];
-  /** Whether a plan can be approved from the console, where identities are self-declared. */
-  readonly hasConsoleApprover: boolean;
 }
 
 export function readClusterOutlines(root: Field, folders: BaseDirs): readonly ClusterOutline[] {
-  const roleEntry = roleEntrySchema(readPeople(root));
   return [...(findField(root, 'clusters')?.keys ?? [])].map(([name, cluster]) => ({
     name,
     channels: {
@@ -27,13 +23,5 @@ export function readClusterOutlines(root: Field, folders: BaseDirs): readonly Cl
     sshFiles: ['knownHosts', 'config'].flatMap(
       (key) => tryParseField(findField(cluster, 'ssh', key), pathSchema(folders)) ?? [],
     ),
-    hasConsoleApprover: hasConsoleApprover(cluster, roleEntry),
   }));
-}
-
-function hasConsoleApprover(cluster: Field, roleEntry: ReturnType<typeof roleEntrySchema>): boolean {
-  if (tryParseField(findField(cluster, 'approvals', 'console'), CONSOLE_APPROVALS) === false) return false;
-  return [findField(cluster, 'roles', 'approvers'), findField(cluster, 'approvals', 'breakGlass')]
-    .flatMap((field) => parseValidItems(field, roleEntry).flat())
-    .some((name) => /^(?:console:|\*$)/.test(name));
 }

@@ -66,7 +66,6 @@ export const MEMBER_SHORTHAND = textAs(parseMemberShorthand);
 export const WEEKDAY = textAs(parseWeekday);
 export const SLACK_CHANNEL = textAs(parseSlackChannel);
 export const DISCORD_CHANNEL = textAs(parseDiscordChannel);
-export const CONSOLE_APPROVALS = FLAG.default(true);
 export const REQUIRED_APPROVALS = integer(1, 10).default(1);
 
 /** One jump host, or a chain as a list or separated by commas. */
@@ -106,7 +105,7 @@ function approvalsSchema(principals: z.ZodType<readonly string[]>): z.ZodType<Ap
     required: REQUIRED_APPROVALS,
     allowRequester: FLAG.default(false),
     expires: durationSchema('1m', '7d').optional(),
-    console: CONSOLE_APPROVALS,
+    console: FLAG.default(true),
     breakGlass: principals.default([]),
     operations: APPROVAL_RULES.exactOptional(),
   }).transform(({ expires, ...rest }) => ({
@@ -219,8 +218,8 @@ function clusterSchema(dirs: BaseDirs, people: People): z.ZodType<ClusterEntry> 
 interface ClustersFileSections {
   readonly clusters: ReadonlyMap<string, ClusterEntry>;
   /**
-   * Groups the identities that belong to one person, so that a requester cannot approve their own plan from another
-   * platform.
+   * Groups the identities that belong to one person, so that approvals from another platform can be told from the
+   * requester's.
    */
   readonly people: ReadonlyMap<string, readonly string[]>;
   readonly keep: RetentionPolicy;

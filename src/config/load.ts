@@ -14,11 +14,10 @@ import { getDefaultDataDir, expandPath } from './paths.ts';
 import { type ConfigProblem, sortProblems } from './problem.ts';
 import { type ClustersResult, readClusters, NO_CLUSTERS } from './read-clusters.ts';
 import { FILE_VARIABLES, withSecretFiles } from './secret-files.ts';
-import { CLUSTER_CONFIG_ERRORS } from '../messages/configuration/clusters.ts';
 import { type SimilarFile, CONFIG_FILE_ERRORS } from '../messages/configuration/files.ts';
 import { listProxySecrets, type ProxyConfig, readProxy } from './proxy.ts';
 import type { RetentionPolicy } from './clusters-schema.ts';
-import { NO_TOKENS, readTokens, type Tokens, hasChat } from './tokens.ts';
+import { NO_TOKENS, readTokens, type Tokens } from './tokens.ts';
 import {
   parseVariable,
   collectVariables,
@@ -51,7 +50,7 @@ export interface LoadOptions {
   readonly dataDir?: string | undefined;
   /**
    * `none` skips clusters.yaml, for commands that need no clusters. `rehearsal` is for the simulator: it skips the file
-   * permission and console approver checks, because no real cluster is affected.
+   * permission checks, because no real cluster is affected.
    */
   readonly clusters: 'required' | 'none' | 'rehearsal';
   /** `ignore` skips the chat platforms' credentials and their checks, for commands that never connect to a chat. */
@@ -97,7 +96,6 @@ export function loadConfig(options: LoadOptions): Result<Config, readonly Config
   const proxy = readProxy(env, source, problems);
   if (options.clusters !== 'rehearsal') {
     problems.push(...findWriteAccessProblems(files, listSensitiveFiles(options, source, clustersPath, outlines)));
-    if (clustersPath !== null) problems.push(...findConsoleApprovalWarnings(clustersPath.file, outlines, tokens));
   }
   const dataDir = resolveDataDir({ options, variables, home, xdg: env['XDG_STATE_HOME'] }, problems);
   const logLevel = parseVariable(variables, 'LOCKSTEP_LOG_LEVEL', parseLogLevel, problems) ?? 'info';
@@ -133,27 +131,6 @@ function listSensitiveFiles(
     ...(source.parsed === null ? [] : [{ file: source.file, path: resolve(options.cwd, source.file) }]),
     ...clusters.flatMap(({ sshFiles }) => sshFiles.map((path) => ({ file: path, path }))),
   ];
-}
-
-/**
- * Warns about clusters that allow console approvals although a chat platform is configured. Console identities are
- * self-declared, so they are the weakest path to an approval.
- */
-function findConsoleApprovalWarnings(
-  file: string,
-  clusters: readonly ClusterOutline[],
-  tokens: Tokens,
-): readonly ConfigProblem[] {
-  if (!hasChat(tokens)) return [];
-  return clusters
-    .filter(({ hasConsoleApprover }) => hasConsoleApprover)
-    .map(({ name }) => ({
-      severity: 'warning',
-      file,
-      line: null,
-      where: `clusters.${name}.approvals.console`,
-      ...CLUSTER_CONFIG_ERRORS.consoleApprovalsEnabled(),
-    }));
 }
 
 function valueOrDefault(value: string | undefined, fallback: string): string {

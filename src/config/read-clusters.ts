@@ -10,6 +10,7 @@ import type { ConfigProblem } from './problem.ts';
 import { type RetentionPolicy, clustersFileSchema, RETAIN_ALL } from './clusters-schema.ts';
 import { checkRules } from './clusters-rules.ts';
 import { readPeople } from './people.ts';
+import { isSimulatorCluster } from './simulated.ts';
 import type { HostContext } from './ssh-rules.ts';
 import { readYaml, type ParseContext } from './yaml-document.ts';
 import { type Field, buildField } from './yaml-fields.ts';
@@ -54,6 +55,11 @@ function readRoot(context: ParseContext, rootField: Field, hostContext: HostCont
   const people = sections.people.size === 0 ? {} : { people: [...sections.people.values()] };
   const clusters = [...sections.clusters]
     .filter(([name]) => CLUSTER_NAME_PATTERN.test(name))
-    .map(([name, entry]) => ({ name: requireClusterName(name), ...entry, ...people }));
+    .map(([name, entry]) => ({
+      name: requireClusterName(name),
+      ...entry,
+      ...people,
+      ...(isSimulatorCluster(entry.ssh, hostContext) && { isSimulated: true as const }),
+    }));
   return { clusters, outlines, keep: sections.keep };
 }

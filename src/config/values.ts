@@ -96,7 +96,7 @@ const PRINCIPAL_PATTERNS: readonly RegExp[] = [
   /^slack:group:S[A-Z0-9]{2,}$/,
   /^discord:\d{1,20}$/,
   /^discord:role:\d{1,20}$/,
-  /^console:[A-Za-z0-9_][A-Za-z0-9._@-]{0,63}$/,
+  /^console:[A-Za-z0-9_][A-Za-z0-9._@\\-]{0,63}$/,
 ];
 
 /** Parses a principal: `slack:U…`, `slack:group:S…`, `discord:ID`, `discord:role:ID`, `console:NAME` or `*`. */

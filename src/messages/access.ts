@@ -11,6 +11,7 @@ import type { ChangeWindow } from '../domain/observation/cluster-config.ts';
 import type { RefusalReason } from '../domain/remediation/refusal.ts';
 import type { AccessReason } from '../domain/policy/policy.ts';
 import { joinSentences } from '../text/grammar.ts';
+import { formatSharedAccountApproval, formatUnlinkedApproval } from './people.ts';
 
 export function toAccessRefusalReason({ code, says, named }: AccessReason): RefusalReason {
   return { code, text: formatAccessDenied(says), ...(named === undefined ? {} : { named }) };
@@ -32,8 +33,12 @@ export function formatAccessDenied(params: AccessDenialParams): string {
         `You requested this run, so another approver must ${params.what === 'word' ? 'confirm this manual override' : 'approve it'}.`,
         params.nobody ? 'No other approver is configured.' : null,
       );
+    case 'unlinked':
+      return formatUnlinkedApproval(params);
+    case 'shared-account':
+      return formatSharedAccountApproval(params.account);
     case 'console':
-      return `Cluster ${params.cluster} does not accept approvals from the console, where identities are not verified. Approve in chat.`;
+      return `Cluster ${params.cluster} does not accept approvals from the shell or the console.`;
     case 'takes-glass':
       return `Approving ${params.what === 'take-over' ? 'a takeover' : params.what} requires break-glass with a written reason, which is recorded under your name.`;
     case 'window':
@@ -63,6 +68,8 @@ function formatInvalidationReason({ why, cluster }: InvalidApprovalParams): stri
       return 'has already approved from another account';
     case 'requester':
       return 'requested this run';
+    case 'unlinked':
+      return 'cannot be told from the requester or an earlier approver without an entry under people';
     case 'console':
       return 'approved from the console, which this cluster does not allow';
     case 'no-approver':
@@ -89,7 +96,8 @@ export function formatAccessDeniedHint(cluster: string, reasons: readonly Refusa
       ? `Add another approver for cluster ${cluster} to the configuration.`
       : 'Ask one of these approvers to approve.';
   }
-  if (code === 'console-approval-disallowed') return 'Approve in chat, where your identity is verified.';
+  if (code === 'console-approval-disallowed')
+    return 'Approve in chat, or remove approvals.console: false from clusters.yaml.';
   if (code === 'outside-change-window') {
     return 'Wait for the maintenance window, or ask a break-glass approver to approve with --break-glass "reason". The repair of an outage can be exempted with changeWindow.exemptRepairs.';
   }

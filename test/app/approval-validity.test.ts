@@ -98,7 +98,7 @@ test('an old approval based on group membership cannot start a run while the cha
   await world.store.decide({ run: id, record, required: 1, entries: [], tokenHash: null, meta });
   const deps = {
     store: world.store,
-    clusters: [aCluster({ roles: { approvers: ['discord:role:42'] } })],
+    clusters: [aCluster({ roles: { approvers: ['discord:role:42'] }, people: [['console:alice', 'discord:1']] })],
     chats: new Map([['discord', { groupsOf: async () => null }]]),
   };
   expect(await findShortfall(deps, await latestRun())).toBeNull();

@@ -28,7 +28,7 @@ export const PEOPLE = {
   requester: aPerson('slack:UREQ'),
   breakGlass: aPerson('slack:UGLASS'),
   outsider: aPerson('slack:UOUT'),
-  /** A console user with the operator and approver roles, identified only by the name typed at the console. */
+  /** A login with the operator and approver roles. */
   console: aPerson('console:carl'),
   /** Has the approver role through a Slack user group. */
   slackGroup: aPerson('slack:UGROUP', ['slack:group:S1']),
@@ -45,18 +45,21 @@ const ROLES: Roles = {
 /** A maintenance window that is closed during the tests, whose clock is set to a Monday. */
 const CLOSED_WINDOW: ClusterConfig['changeWindow'] = { days: ['sun'], from: '01:00', to: '02:00', timezone: 'UTC' };
 
+/** The requester's other accounts are known, so that approvals count on every platform. */
+const LINKED = { roles: ROLES, people: [['slack:UREQ', 'console:req', 'discord:1']] };
+
 export const POLICIES = {
-  defaults: { roles: ROLES },
-  required: { roles: ROLES, approvals: { required: 2 } },
-  allowRequester: { roles: ROLES, approvals: { allowRequester: true } },
-  noConsole: { roles: ROLES, approvals: { console: false, breakGlass: ['console:carl'] } },
+  defaults: { ...LINKED },
+  required: { ...LINKED, approvals: { required: 2 } },
+  allowRequester: { ...LINKED, approvals: { allowRequester: true } },
+  noConsole: { ...LINKED, approvals: { console: false, breakGlass: ['console:carl'] } },
   /** The default roles that apply when the configuration omits `roles`. */
   rolesOmitted: { roles: { viewers: ['*'], operators: [], approvers: [] } },
-  windowClosed: { roles: ROLES, changeWindow: CLOSED_WINDOW },
-  breakGlass: { roles: ROLES, approvals: { breakGlass: ['slack:UGLASS', 'slack:UREQ'] } },
-  breakGlassAtNight: { roles: ROLES, changeWindow: CLOSED_WINDOW, approvals: { breakGlass: ['slack:UGLASS'] } },
+  windowClosed: { ...LINKED, changeWindow: CLOSED_WINDOW },
+  breakGlass: { ...LINKED, approvals: { breakGlass: ['slack:UGLASS', 'slack:UREQ'] } },
+  breakGlassAtNight: { ...LINKED, changeWindow: CLOSED_WINDOW, approvals: { breakGlass: ['slack:UGLASS'] } },
   /** The pending run expires before the user acts on it. */
-  expired: { roles: ROLES, approvals: { expiresMs: 1 } },
+  expired: { ...LINKED, approvals: { expiresMs: 1 } },
 } as const satisfies Readonly<Record<string, ClusterOptions>>;
 
 /** Maps each authorization setting to the test policies that vary it. Every new setting must be added here. */

@@ -8,7 +8,7 @@ import { COMMANDS } from '../../commands/index.ts';
 import { createInbound } from '../../src/app/inbound/inbound.ts';
 import { STEP_TYPES } from '../../src/lxd/steps.ts';
 import { listManualOverrides } from '../../src/domain/run/manual-override.ts';
-import { getCanonicalPrincipal } from '../../src/domain/policy/policy.ts';
+import { getCanonicalPrincipal } from '../../src/domain/policy/identity.ts';
 import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
 import type { Address, ChatPort } from '../../src/ports/chat.ts';
 import { createSystem, type Disk } from '../engine/model/system.ts';

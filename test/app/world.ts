@@ -139,8 +139,10 @@ export function createWorld(options: WorldOptions): World {
     },
     chat,
     ids,
-    name: 'alice',
+    login: 'root',
     osUser: 'root',
+    isSimulated: true,
+    name: 'alice',
     waitsForRuns: true,
   });
   const world: World = {

@@ -37,14 +37,3 @@ test('a person without a chat identity cannot be notified', () => {
     '16 clusters.prod.notify[0]: "carol" cannot be mentioned in chat.',
   ]);
 });
-
-test("the warning about console approvals sees a person's console identity", () => {
-  const env = {
-    DISCORD_BOT_TOKEN: `${'A'.repeat(24)}.${'B'.repeat(6)}.${'C'.repeat(38)}`,
-    DISCORD_GUILD_ID: '112233445566778899',
-  };
-  const listWarnings = (name: string) =>
-    requireConfig({ ...withPeople({ 13: `      approvers: [${name}]` }), env }).warnings.map(({ where }) => where);
-  expect(listWarnings('alice')).toContain('clusters.prod.approvals.console');
-  expect(listWarnings('Bob Lee')).not.toContain('clusters.prod.approvals.console');
-});

@@ -98,14 +98,6 @@ describe('security warnings and defaults at startup', () => {
     expect(loadProblems({ yaml })).toEqual([expect.stringMatching(/^warning: "\*" allows anyone/)]);
   });
 
-  test('console approvals cause a warning if a chat is configured and a console user is an approver', () => {
-    const consoleWarning = expect.stringMatching(/console user can claim any name.*console: false/);
-    expect(loadProblems({ yaml: goodYaml(), dotEnv: TOKENS })).toEqual([consoleWarning]);
-    expect(loadProblems({ yaml: goodYaml() })).toEqual([]);
-    expect(loadProblems({ yaml: goodYaml({ 15: '      console: false' }), dotEnv: TOKENS })).toEqual([]);
-    expect(loadProblems({ yaml: goodYaml({ 13: '      approvers: [slack:U01ALICE]' }), dotEnv: TOKENS })).toEqual([]);
-  });
-
   test("Slack's HTTP mode listens on the loopback interface unless SLACK_HOST is set", () => {
     const http = `SLACK_BOT_TOKEN=xoxb-1234567890-abcdef\nSLACK_SIGNING_SECRET=${'0a'.repeat(16)}\nSLACK_PORT=3000\n`;
     const receiverFor = (dotEnv: string) => requireConfig({ dotEnv }).slack?.receive;

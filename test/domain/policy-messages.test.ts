@@ -35,7 +35,7 @@ test.each<[string, PolicyAction, ClusterOptions, RegExp]>([
     { roles: { approvers: ['console:bob', 'slack:U1'] } },
     /^You requested this run[^.]*\. \[slack:U1\]$/,
   ],
-  ['console:bob', 'approve', { approvals: { console: false } }, /prod .* from the console.* Approve in chat\.$/],
+  ['console:bob', 'approve', { approvals: { console: false } }, /prod .* from the shell or the console\.$/],
   ['slack:U1', 'break-glass', {}, /not a break-glass approver of cluster prod\.$/],
   ['slack:U1', 'break-glass', { approvals: { breakGlass: ['slack:U1'] } }, /^allowed$/],
 ])('when %s attempts %s with %o, the result matches %s', (principal, action, options, expected) => {

@@ -61,7 +61,7 @@ describe('policy', () => {
   test('does not let the requester approve from a linked account on another platform', () => {
     const people = [['console:alice', 'discord:7', 'slack:U7']];
     expect(checkAccess('discord:7', 'approve', { ...everybody, people })).toBe('own-approval');
-    expect(checkAccess('discord:7', 'approve', everybody)).toBe('allowed');
+    expect(checkAccess('discord:7', 'approve', everybody)).toBe('accounts-unlinked');
     expect(checkAccess('discord:8', 'approve', { ...everybody, people })).toBe('allowed');
     expect(checkAccess('discord:7', 'approve', { ...everybody, people, approvals: { allowRequester: true } })).toBe(
       'allowed',
@@ -74,7 +74,10 @@ describe('policy', () => {
   });
 
   test('grants roles only through groups that the platform reports', () => {
-    const grouped: ClusterOptions = { roles: { approvers: ['discord:role:42', 'slack:group:S1'] } };
+    const grouped: ClusterOptions = {
+      roles: { approvers: ['discord:role:42', 'slack:group:S1'] },
+      people: [['console:alice', 'discord:1', 'slack:U1']],
+    };
     expect(checkAccess('discord:7', 'approve', grouped, ['discord:role:42'])).toBe('allowed');
     expect(checkAccess('slack:U7', 'approve', grouped, ['slack:group:S1'])).toBe('allowed');
     expect(checkAccess('discord:42', 'approve', grouped, ['discord:role:43'])).toBe('not-allowed');

@@ -28,10 +28,11 @@ import type { MemberNames } from './complete.ts';
 
 export interface AttachedService {
   readonly backend: ConsoleBackend;
+  readonly login: string;
   /** The OS user that the service identified this process as. */
   readonly osUser: string;
-  /** The user's name unless they give one. */
-  readonly defaultName: string;
+  /** Whether the user may choose their name. */
+  readonly isSimulated: boolean;
   readonly pid: number;
   readonly clusters: readonly string[];
   readonly members: MemberNames | undefined;
@@ -64,9 +65,8 @@ interface AttachOptions {
   readonly version: string;
   /** Timeout for each handshake frame from the service, in ms. Default 10 s. */
   readonly handshakeTimeoutMs?: number;
-  /** A query can only probe. It does not identify its user, and so writes nothing to the data directory. */
-  readonly isQuery?: boolean;
-  readonly sudoUser?: string | undefined;
+  /** Absent for a query, which can only probe. It does not identify its user, and so writes nothing to the data directory. */
+  readonly login?: string;
 }
 
 const HANDSHAKE_TIMEOUT_MS = 10_000;
@@ -77,8 +77,7 @@ export async function connectToService({
   dataDir,
   version,
   handshakeTimeoutMs = HANDSHAKE_TIMEOUT_MS,
-  isQuery = false,
-  sudoUser,
+  login,
 }: AttachOptions): Promise<AttachResult> {
   const paths = getConsoleSocketPaths(dataDir);
   const socket = await connectSocket(dataDir);
@@ -92,12 +91,12 @@ export async function connectToService({
   const hello = await reader.next('hello', handshakeTimeoutMs);
   if (hello === null) return giveUp(ATTACH_ERRORS.notResponding(dataDir));
   if (hello.lockstep !== version) return giveUp(ATTACH_ERRORS.version(dataDir, hello.lockstep, version));
-  if (!isQuery) writeProofFile(join(paths.directory, basename(hello.proof)));
-  sendFrame(socket, { kind: 'here', isQuery, sudoUser });
+  if (login !== undefined) writeProofFile(join(paths.directory, basename(hello.proof)));
+  sendFrame(socket, { kind: 'here', login });
   const welcome = await reader.next('welcome', handshakeTimeoutMs);
   if (welcome === null) return giveUp(ATTACH_ERRORS.refused(dataDir));
-  const { osUser, defaultName, clusters, members, clustersPath } = welcome;
-  const info = { osUser, defaultName, clusters, members, clustersPath, pid: hello.pid };
+  const { osUser, isSimulated, clusters, members, clustersPath } = welcome;
+  const info = { login: login ?? '', osUser, isSimulated, clusters, members, clustersPath, pid: hello.pid };
   return { kind: 'attached', service: createAttachedService(socket, reader, info) };
 }
 
@@ -164,7 +163,10 @@ type RequestFrame = WithoutId<Extract<ConsoleFrame, { kind: 'typed' | 'settle' |
 
 const CONNECTION_LOST: CommandOutcome = { kind: 'threw', runs: [], background: false };
 
-type ServiceInfo = Pick<AttachedService, 'osUser' | 'defaultName' | 'pid' | 'clusters' | 'members' | 'clustersPath'>;
+type ServiceInfo = Pick<
+  AttachedService,
+  'login' | 'osUser' | 'isSimulated' | 'pid' | 'clusters' | 'members' | 'clustersPath'
+>;
 
 function createAttachedService(socket: Socket, reader: FrameReader, info: ServiceInfo): AttachedService {
   const pending = new Map<number, (answer: ResponseFrame | null) => void>();
@@ -229,10 +231,7 @@ function createAttachedService(socket: Socket, reader: FrameReader, info: Servic
           body.kind === 'line'
             ? body
             : { kind: 'press', token: body.token, ...(typeof body.text === 'string' ? { text: body.text } : {}) };
-        const answer = await sendRequest(
-          { kind: 'typed', name: person.id, hasDefaultName: person.hasDefaultName, body: input },
-          detached,
-        );
+        const answer = await sendRequest({ kind: 'typed', name: person.id, body: input }, detached);
         return answer?.kind === 'handled' ? answer.outcome : CONNECTION_LOST;
       },
       runsIdle: async () => void (await fetchRunStates('runs')),

@@ -10,7 +10,6 @@ import type { JsonOutput } from '../../json/data.ts';
 import type { RunId } from '../../domain/common/ids.ts';
 import type { RunState } from '../../domain/run/run.ts';
 import { isLoginName } from '../../domain/common/person.ts';
-import { isPersonName } from './session.ts';
 import { parseJson } from '../../domain/common/json.ts';
 import { canonicalJson, sha256 } from '../../domain/common/canonical-json.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
@@ -49,7 +48,7 @@ export type ServiceFrame =
   | {
       readonly kind: 'welcome';
       readonly osUser: string;
-      readonly defaultName: string;
+      readonly isSimulated: boolean;
       readonly clusters: readonly string[];
       readonly members?: MemberNames | undefined;
       readonly clustersPath?: string | undefined;
@@ -69,12 +68,8 @@ export type ServiceFrame =
   | { readonly kind: 'probed'; readonly ask: number; readonly observation: ClusterObservation | null };
 
 export const CONSOLE_FRAME = z.discriminatedUnion('kind', [
-  // A query only probes, so its visits are not logged.
-  z.object({
-    kind: z.literal('here'),
-    isQuery: z.boolean().optional(),
-    sudoUser: z.string().refine(isLoginName).optional(),
-  }),
+  // A query names no login. It only probes, so its visits are not logged.
+  z.object({ kind: z.literal('here'), login: z.string().refine(isLoginName).optional() }),
   z.object({
     kind: z.literal('probe'),
     ask: z.number(),
@@ -86,8 +81,8 @@ export const CONSOLE_FRAME = z.discriminatedUnion('kind', [
   z.object({
     kind: z.literal('typed'),
     ask: z.number(),
-    name: z.string().refine(isPersonName),
-    hasDefaultName: z.boolean().optional(),
+    /** Counts only in a simulation. */
+    name: z.string().refine(isLoginName),
     body: CONSOLE_INPUT,
   }),
   // Tells the service that the user has stopped waiting for the response to the request whose ID is `ask`.

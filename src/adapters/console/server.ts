@@ -11,6 +11,7 @@ import { join } from 'node:path';
 import type { HandleInbound } from '../../app/inbound/inbound.ts';
 import { problemData, problemMessage } from '../../chat/views/answers.ts';
 import type { RunId } from '../../domain/common/ids.ts';
+import type { Person } from '../../domain/common/person.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { CONSOLE_INPUT_ERRORS } from '../../messages/cli/console.ts';
 import type { Address, ChatPort, DeliveryResult, RenderedMessage } from '../../ports/chat.ts';
@@ -24,7 +25,7 @@ import {
   type ProbeRequest,
   CONSOLE_FRAME,
 } from './protocol.ts';
-import { toPerson } from './session.ts';
+import { type ConsoleUser, toPerson } from './session.ts';
 import { getConsoleSocketPaths } from './socket.ts';
 import type { ClusterObservation } from '../../domain/observation/observation.ts';
 import type { MemberNames } from './complete.ts';
@@ -38,8 +39,8 @@ export interface ConsoleHost {
   /** Resolves when all pending console cards have been delivered. */
   outboxIdle(): Promise<void>;
   memberNames(): MemberNames;
-  /** Returns the name of a console user who gives none, according to the current roles. */
-  defaultName(osUser: string, sudoUser: string | undefined): string;
+  /** Whether a console user may choose their name, according to the current configuration. */
+  isSimulated(): boolean;
   readonly clustersPath?: string | undefined;
   /** Probes the cluster with this key (`computeProbeKey`). Resolves to null if there is none. */
   probe(key: string, options: ProbeRequest): Promise<ClusterObservation | null>;
@@ -72,8 +73,7 @@ interface ConsoleClient {
   readonly socket: Socket;
   readonly channel: string;
   /** Null for a query, which can only probe. */
-  readonly osUser: string | null;
-  readonly sudoUser: string | undefined;
+  readonly user: ConsoleUser | null;
   readonly runs: Set<RunId>;
   /** Commands in progress, by request ID. A controller is aborted when the user stops waiting. */
   readonly waiting: Map<number, AbortController>;
@@ -120,7 +120,7 @@ export function createConsoleServer(options: ConsoleServerOptions): ConsoleServe
       if (client === null) return;
       clients.delete(client.channel);
       for (const waiting of client.waiting.values()) waiting.abort();
-      if (client.osUser !== null) log.info('console disconnected', { osUser: client.osUser });
+      if (client.user !== null) log.info('console disconnected', { ...client.user });
     });
     sendFrame(socket, { kind: 'hello', lockstep: options.version, pid: process.pid, proof });
     readFrames(socket, MAX_FRAME_CHARS, (value) => {
@@ -129,7 +129,7 @@ export function createConsoleServer(options: ConsoleServerOptions): ConsoleServe
         socket.destroy();
       } else if (frame.kind === 'here') {
         client = registerClient(host, socket, proof, frame);
-      } else if (client === null || (client.osUser === null && frame.kind !== 'probe')) {
+      } else if (client === null || (client.user === null && frame.kind !== 'probe')) {
         socket.destroy();
       } else {
         void handleFrame(host, client, frame);
@@ -141,26 +141,18 @@ export function createConsoleServer(options: ConsoleServerOptions): ConsoleServe
     host: ConsoleHost,
     socket: Socket,
     proof: string,
-    { isQuery = false, sudoUser }: Extract<ConsoleFrame, { kind: 'here' }>,
+    { login }: Extract<ConsoleFrame, { kind: 'here' }>,
   ): ConsoleClient {
-    const osUser = isQuery
-      ? null
-      : consumeProofFile(join(getConsoleSocketPaths(dataDir).directory, proof), options.osUser);
-    const client = {
-      socket,
-      channel: `console-${proof}`,
-      osUser,
-      sudoUser,
-      runs: new Set<RunId>(),
-      waiting: new Map(),
-    };
+    const proofPath = join(getConsoleSocketPaths(dataDir).directory, proof);
+    const user = login === undefined ? null : { login, osUser: consumeProofFile(proofPath, options.osUser) };
+    const client = { socket, channel: `console-${proof}`, user, runs: new Set<RunId>(), waiting: new Map() };
     clients.set(client.channel, client);
-    if (osUser !== null) log.info('console attached', { osUser, sudoUser: sudoUser ?? null });
+    if (user !== null) log.info('console attached', user);
     const members = host.memberNames();
     sendFrame(socket, {
       kind: 'welcome',
-      osUser: osUser ?? '',
-      defaultName: host.defaultName(osUser ?? '', sudoUser),
+      osUser: user?.osUser ?? '',
+      isSimulated: host.isSimulated(),
       clusters: Object.keys(members),
       members,
       clustersPath: host.clustersPath,
@@ -171,8 +163,9 @@ export function createConsoleServer(options: ConsoleServerOptions): ConsoleServe
   async function handleFrame(host: ConsoleHost, client: ConsoleClient, frame: ConsoleFrame): Promise<void> {
     try {
       if (frame.kind === 'detached') client.waiting.get(frame.ask)?.abort();
-      if (frame.kind === 'typed') {
-        const outcome = await handleInput(host, client, frame);
+      if (frame.kind === 'typed' && client.user !== null) {
+        const person = toPerson(client.user, host.isSimulated() ? frame.name : client.user.login);
+        const outcome = await handleInput(host, client, person, frame);
         sendFrame(client.socket, { kind: 'handled', ask: frame.ask, outcome });
       }
       if (frame.kind === 'probe') {
@@ -203,7 +196,8 @@ export function createConsoleServer(options: ConsoleServerOptions): ConsoleServe
   async function handleInput(
     host: ConsoleHost,
     client: ConsoleClient,
-    { ask, name, hasDefaultName, body }: Extract<ConsoleFrame, { kind: 'typed' }>,
+    person: Person,
+    { ask, body }: Extract<ConsoleFrame, { kind: 'typed' }>,
   ): Promise<CommandOutcome> {
     const address = toAddress(client);
     if (isShuttingDown) {
@@ -215,7 +209,7 @@ export function createConsoleServer(options: ConsoleServerOptions): ConsoleServe
     client.waiting.set(ask, detached);
     const outcome = await host.handle({
       deliveryId: ids.messageId(),
-      person: toPerson(name, { osUser: client.osUser, sudoUser: client.sudoUser, hasDefaultName }),
+      person,
       address,
       body,
       detached: detached.signal,
@@ -274,7 +268,7 @@ function consumeProofFile(path: string, serviceUser: string): string {
     const { uid } = lstatSync(path);
     rmSync(path, { force: true });
     if (uid === process.getuid?.()) return serviceUser;
-    return uid === 0 ? 'root' : `uid ${uid}`;
+    return uid === 0 ? 'root' : `uid-${uid}`;
   } catch {
     // Admit the console even without the file that proves its OS user. That file cannot be created on a full disk,
     // which is exactly when an operator needs access.

@@ -1,15 +1,14 @@
 /**
  * A console session, which turns input lines into commands and button clicks for one user at a time. It handles `/as`,
- * which switches the user, and button numbers. A line is complete when its reply and all pending cards have been
+ * which switches the user of a simulation, and button numbers. A line is complete when its reply and all pending cards have been
  * delivered and, with `waitsForRuns`, no run is executing.
  */
 import type { HandleInbound, Inbound } from '../../app/inbound/inbound.ts';
 import { problemData, problemMessage } from '../../chat/views/answers.ts';
 import type { RunId } from '../../domain/common/ids.ts';
 import type { Problem } from '../../domain/common/problem.ts';
-import type { Person } from '../../domain/common/person.ts';
+import { isLoginName, type Person } from '../../domain/common/person.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
-import { hasNamedRole } from '../../domain/policy/policy.ts';
 import { CONSOLE_INPUT_ERRORS } from '../../messages/cli/console.ts';
 import { raceWithAbort } from '../../ports/abortable.ts';
 import type { Address } from '../../ports/chat.ts';
@@ -25,16 +24,20 @@ export interface ConsoleBackend {
   runsIdle(): Promise<void>;
 }
 
-export interface SessionOptions {
+export interface ConsoleUser {
+  readonly login: string;
+  /** The user that the console runs as, such as root under sudo. */
+  readonly osUser: string;
+}
+
+export interface SessionOptions extends ConsoleUser {
   readonly backend: ConsoleBackend;
   readonly chat: ConsoleChat;
   readonly ids: Ids;
-  /** The initial user name, which `/as` can change. */
-  readonly name: string;
-  /** The user did not choose `name`. */
-  readonly hasDefaultName?: boolean;
-  readonly osUser: string;
-  readonly sudoUser?: string | undefined;
+  /** Whether `/as` may choose a name. */
+  readonly isSimulated: boolean;
+  /** The initial name in a simulation. Defaults to the login. */
+  readonly name?: string | undefined;
   /**
    * Whether a line completes only once no run is executing. Set for piped input; an interactive user can keep typing
    * during a run.
@@ -59,7 +62,6 @@ export interface ConsoleSession {
 export const CONSOLE_ADDRESS: Address = { platform: 'console', channel: 'console', user: null, thread: null };
 /** The replacement character, which decoders substitute for invalid UTF-8. The original input cannot be recovered. */
 const REPLACEMENT_CHARACTER = '\ufffd';
-const NAME = /^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$/;
 const AS = /^\/as(?:\s+(.*))?$/;
 const NUMBER = /^[+-]?[0-9]+$/;
 const BUTTON = /^[1-9][0-9]{0,2}$/;
@@ -69,9 +71,9 @@ const BUTTON_WITH_TEXT = /^([1-9][0-9]{0,2})\s+(\S.*)$/s;
 const QUOTED = /^["'\u201c\u2018]([^"\u201c\u201d]*)["'\u201d\u2019]$/;
 
 export function createSession(options: SessionOptions): ConsoleSession {
-  const { backend, chat, ids, osUser, sudoUser } = options;
+  const { backend, chat, ids, login } = options;
   const runs = new Set<RunId>();
-  let { name, hasDefaultName } = options;
+  let name = options.name ?? login;
   let threw = false;
 
   const settle = async (detached: AbortSignal): Promise<void> => {
@@ -85,14 +87,16 @@ export function createSession(options: SessionOptions): ConsoleSession {
   };
 
   const switchUser = async (newName: string): Promise<void> => {
-    if (isPersonName(newName)) [name, hasDefaultName] = [newName, false];
+    if (newName !== login && !options.isSimulated)
+      await postProblem({ code: 'bad-argument', ...CONSOLE_INPUT_ERRORS.realCluster(login) });
+    else if (isLoginName(newName)) name = newName;
     else await postProblem({ code: 'bad-argument', ...CONSOLE_INPUT_ERRORS.name() });
   };
 
   const send = async (body: Inbound['body'], detached: AbortSignal): Promise<void> => {
     const outcome = await backend.handle({
       deliveryId: ids.messageId(),
-      person: toPerson(name, { osUser, sudoUser, hasDefaultName }),
+      person: toPerson(options, name),
       address: CONSOLE_ADDRESS,
       body,
       detached,
@@ -139,21 +143,13 @@ function parseButtonWithText(
   return { token: button.token, text: QUOTED.exec(text)?.[1] ?? text };
 }
 
-export function isPersonName(name: string): boolean {
-  return NAME.test(name);
+/** A configuration that has a real cluster beside the simulated one accepts no self-declared name either. */
+export function isSimulation(clusters: readonly ClusterConfig[]): boolean {
+  return clusters.every(({ isSimulated }) => isSimulated === true);
 }
 
-/** Returns the name of a user who gives none. Under sudo, roles that were granted to the OS user remain usable. */
-export function chooseDefaultName(
-  osUser: string,
-  sudoUser: string | undefined,
-  clusters: readonly ClusterConfig[],
-): string {
-  return sudoUser !== undefined && isPersonName(sudoUser) && hasNamedRole(clusters, `console:${sudoUser}`)
-    ? sudoUser
-    : osUser;
-}
-
-export function toPerson(name: string, login: Pick<Person, 'osUser' | 'sudoUser' | 'hasDefaultName'>): Person {
-  return { platform: 'console', id: name, displayName: name, groups: [], ...login };
+/** Under sudo, a login also has the roles that were granted to the OS user. */
+export function toPerson({ login, osUser }: ConsoleUser, name: string = login): Person {
+  const groups = name === login && login !== osUser ? [`console:${osUser}`] : [];
+  return { platform: 'console', id: name, displayName: name, groups, osUser };
 }

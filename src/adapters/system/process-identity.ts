@@ -1,6 +1,6 @@
 /**
- * Identifies this process. The OS user is recorded next to the unverified name that a console user gives, and the host
- * name is written to the lock files on cluster members.
+ * Identifies this process. The OS user is recorded next to a console user's login, and the host name is
+ * written to the lock files on cluster members.
  */
 import { readFileSync } from 'node:fs';
 import { userInfo, hostname } from 'node:os';
@@ -10,7 +10,7 @@ export function getOsUser(): string {
   try {
     return userInfo().username;
   } catch {
-    return `uid ${process.getuid?.() ?? 'unknown'}`;
+    return `uid-${process.getuid?.() ?? 'unknown'}`;
   }
 }
 

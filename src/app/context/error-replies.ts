@@ -26,6 +26,7 @@ export function renderProblem(problem: Problem): RenderedMessage {
 const PRIVATE_REFUSALS: ReadonlySet<RefusalCode> = new Set([
   'not-allowed',
   'own-approval',
+  'accounts-unlinked',
   'console-approval-disallowed',
   'already-decided',
   'ambiguous-run',

@@ -14,9 +14,10 @@ import {
   type GivenApproval,
   type ApprovalValidity,
 } from '../../domain/policy/approval-validity.ts';
-import { isSameLogin, type Person, toPrincipal } from '../../domain/common/person.ts';
-import { getCanonicalPrincipal, isSamePerson, withApprovalRule } from '../../domain/policy/policy.ts';
-import type { ApprovalScope, ApprovalStatus } from '../../domain/run/admission.ts';
+import { type Person, toPrincipal } from '../../domain/common/person.ts';
+import { getCanonicalPrincipal, isSamePerson } from '../../domain/policy/identity.ts';
+import { withApprovalRule } from '../../domain/policy/policy.ts';
+import { type ApprovalScope, type ApprovalStatus, findApprovalRequest } from '../../domain/run/admission.ts';
 import type { ApprovalRecord, Run } from '../../domain/run/run.ts';
 import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
 import { META_KEYS } from '../../ports/meta-keys.ts';
@@ -73,6 +74,11 @@ export async function saveRenewalApprover(
   person: Person,
 ): Promise<void> {
   await store.setMeta(META_KEYS.renewalApprover(run.id, by, at), JSON.stringify(person));
+}
+
+/** A run that has lost its lease continues only on approvals that were given since. */
+export function getApprovalScope(run: Run): ApprovalScope {
+  return findApprovalRequest(run)?.isLeaseLost === true ? 'renewed' : 'all';
 }
 
 /**
@@ -140,11 +146,9 @@ async function loadApprover(
   if (text === null) return { record, person: null };
   // Throw if the stored approver is corrupt, so that no run starts on an approval whose approver is unknown.
   const person = PERSON.parse(parseJson(text));
-  const chat = chats?.get(person.platform);
-  const groups = (await chat?.groupsOf?.(person.id)) ?? null;
+  const groups = (await chats?.get(person.platform)?.groupsOf?.(person.id)) ?? null;
   if (groups !== null) return { record, person: { ...person, groups } };
-  const hasNoGroupLookup = person.platform === 'console' || (chat !== undefined && chat.groupsOf === undefined);
-  if (trustsRecord || hasNoGroupLookup || person.groups.length === 0) return { record, person };
+  if (trustsRecord || person.platform === 'console' || person.groups.length === 0) return { record, person };
   return { record, person: { ...person, groups: [] }, isUnconfirmed: true };
 }
 
@@ -154,7 +158,7 @@ export function findOwnApproval(
   person: Person,
   approvals: readonly ApprovalRecord[],
 ): ApprovalRecord | undefined {
-  return approvals.find(({ by, describedAs }) => isSamePerson(cluster, by, person) || isSameLogin(describedAs, person));
+  return approvals.find(({ by }) => isSamePerson(cluster, by, person));
 }
 
 /**

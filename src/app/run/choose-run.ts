@@ -6,7 +6,8 @@ import { findApprovalRequest } from '../../domain/run/admission.ts';
 import { isEnded, type Run, type RunState } from '../../domain/run/run.ts';
 import { err, ok, type Result } from '../../domain/common/result.ts';
 import type { RefusalReason } from '../../domain/remediation/refusal.ts';
-import { isExpired, isSamePerson } from '../../domain/policy/policy.ts';
+import { isSamePerson } from '../../domain/policy/identity.ts';
+import { isExpired } from '../../domain/policy/policy.ts';
 import type { RenderedMessage } from '../../ports/chat.ts';
 import {
   formatNoMatchingRunInGroup,

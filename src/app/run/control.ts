@@ -9,7 +9,7 @@ import { formatPerson } from '../../domain/common/person.ts';
 import { type RichText, lxdCommand } from '../../domain/common/rich-text.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import type { Refusal } from '../../domain/remediation/refusal.ts';
-import { authorizeManualOverride, getRequester } from '../../domain/policy/policy.ts';
+import { authorizeManualOverride } from '../../domain/policy/policy.ts';
 import { requiresApprover } from '../../domain/run/manual-override.ts';
 import { isEnded, listOpenSteps, acceptsDecision, type Run } from '../../domain/run/run.ts';
 import { listUnrevertedChanges } from '../../domain/run/unreverted-changes.ts';
@@ -149,7 +149,7 @@ async function postDetached(ctx: CommandContext, run: Run): Promise<void> {
 async function checkManualOverride(ctx: CommandContext, run: Run): Promise<Refusal | null> {
   const cluster = findCluster(ctx.deps, run.cluster);
   if (cluster === undefined) return checkRunRole(ctx, run);
-  const decision = authorizeManualOverride({ person: ctx.person, cluster, requestedBy: getRequester(run, ctx.person) });
+  const decision = authorizeManualOverride({ person: ctx.person, cluster, requestedBy: run.requestedBy });
   if (decision.allowed) return null;
   const reason = toAccessRefusalReason(decision.reason);
   await recordRefusal(ctx, run, 'vouch', [reason]);

@@ -4,7 +4,7 @@
  */
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import { formatPerson, toPrincipal } from '../../domain/common/person.ts';
-import { getCanonicalPrincipal } from '../../domain/policy/policy.ts';
+import { getCanonicalPrincipal } from '../../domain/policy/identity.ts';
 import { findApprovalRequest } from '../../domain/run/admission.ts';
 import type { Run } from '../../domain/run/run.ts';
 import {
@@ -23,6 +23,7 @@ import {
   buildApproverMeta,
   describeApproval,
   findClusterOfRun,
+  getApprovalScope,
   getApproverIdentity,
 } from './approvers.ts';
 import { type ApprovalOptions, findApprovalBlockers, findRejectionBlocker } from './decision-checks.ts';
@@ -38,13 +39,13 @@ export interface ApproveRequest extends ApprovalOptions {
 export async function approve(ctx: CommandContext, run: Run, request: ApproveRequest): Promise<void> {
   const cluster = findClusterOfRun(ctx.deps, run);
   if (cluster === undefined) return refuseUnconfigured(ctx, run, 'approve');
-  const reasons = findApprovalBlockers(ctx, cluster, run, request);
+  const { counting, lapsed } = await loadApprovalValidity(ctx.deps, run, getApprovalScope(run));
+  const reasons = findApprovalBlockers(ctx, cluster, run, request, counting);
   if (reasons.length > 0) return refuseDecision(ctx, cluster, run, reasons, 'approve');
   const renewal = findApprovalRequest(run);
-  if (renewal !== undefined) return reapprove(ctx, cluster, run, { ...request, renewal });
+  if (renewal !== undefined) return reapprove(ctx, cluster, run, { ...request, renewal, counting });
   const isBreakGlass = request.breakGlass !== null;
   const event = { code: 'approved', ...describeApproval(run, request.breakGlass) } as const;
-  const { counting, lapsed } = await loadApprovalValidity(ctx.deps, run);
   const by = getApproverIdentity(cluster, ctx.person, counting, lapsed);
   await recordDeadMembers(ctx.deps, run);
   const decided = await ctx.deps.store.decide({

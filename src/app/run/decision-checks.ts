@@ -5,17 +5,17 @@
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import { includesNewInstances, listDeadMembers, requiresBreakGlass } from '../../domain/plan/plan.ts';
 import type { RefusalReason } from '../../domain/remediation/refusal.ts';
+import { isSamePerson } from '../../domain/policy/identity.ts';
 import {
   getApprovalAction,
-  getRequester,
   authorize,
   checkChangeWindow,
-  isSamePerson,
+  requireLink,
   checkBreakGlassReason,
   confirmsDeadMembers,
 } from '../../domain/policy/policy.ts';
 import { findApprovalRequest } from '../../domain/run/admission.ts';
-import { isPending, type Run } from '../../domain/run/run.ts';
+import { type ApprovalRecord, isPending, type Run } from '../../domain/run/run.ts';
 import { toAccessRefusalReason } from '../../messages/access.ts';
 import {
   formatConfirmDeadRequired,
@@ -23,6 +23,7 @@ import {
   formatSelfApprovalDenied,
   formatNotAwaitingApproval,
 } from '../../messages/answers/decisions.ts';
+import { formatSharedLoginHint } from '../../messages/people.ts';
 import type { CommandContext } from '../context/command-context.ts';
 
 /** The options that an approver can give with an approval. */
@@ -36,23 +37,26 @@ export interface ApprovalOptions {
 
 /**
  * Returns the first rule that blocks the approval, or else every missing confirmation. A requester who lacks the role
- * is also told that another user must approve their run.
+ * is also told that another user must approve their run. `earlier` are the approvals that count so far.
  */
 export function findApprovalBlockers(
   ctx: CommandContext,
   cluster: ClusterConfig,
   run: Run,
   request: ApprovalOptions,
+  earlier: readonly ApprovalRecord[],
 ): readonly RefusalReason[] {
   const renewal = findApprovalRequest(run);
   const notPending = renewal === undefined ? checkPending(run) : null;
   if (notPending !== null) return [notPending];
   const action = getApprovalAction(run.plan, request.breakGlass);
-  const verdict = authorize({ person: ctx.person, action, cluster, requestedBy: getRequester(run, ctx.person) });
+  const verdict = authorize({ person: ctx.person, action, cluster, requestedBy: run.requestedBy });
   if (!verdict.allowed) {
     const denial = toAccessRefusalReason(verdict.reason);
-    return action === 'break-glass' ? [denial] : [...findSelfApprovalReason(ctx, cluster, run, denial), denial];
+    return action === 'break-glass' ? [denial] : explainSelfApproval(ctx, cluster, run, denial);
   }
+  const unlinked = action === 'approve' ? checkEarlierApprovers(ctx, cluster, earlier) : null;
+  if (unlinked !== null) return [unlinked];
   const start = (renewal === undefined ? run.plan.startsAt : undefined) ?? ctx.deps.clock.nowMs();
   const window =
     action === 'break-glass' || renewal?.isLeaseLost === false ? null : checkChangeWindow(cluster, start, run.plan);
@@ -63,15 +67,28 @@ export function findApprovalBlockers(
   );
 }
 
-function findSelfApprovalReason(
-  ctx: CommandContext,
+function explainSelfApproval(
+  { person }: CommandContext,
   cluster: ClusterConfig,
   run: Run,
   denial: RefusalReason,
 ): readonly RefusalReason[] {
-  const isSelfApproval = isSamePerson(cluster, run.requestedBy, ctx.person) && !cluster.approvals.allowRequester;
-  if (!isSelfApproval || denial.code !== 'not-allowed') return [];
-  return [{ code: 'own-approval', text: formatSelfApprovalDenied() }];
+  if (!isSamePerson(cluster, run.requestedBy, person) || cluster.approvals.allowRequester) return [denial];
+  if (denial.code === 'not-allowed') return [{ code: 'own-approval', text: formatSelfApprovalDenied() }, denial];
+  const mayShareLogin = person.platform === 'console' && cluster.isSimulated !== true && denial.code === 'own-approval';
+  if (!mayShareLogin) return [denial];
+  return [{ ...denial, text: `${denial.text} ${formatSharedLoginHint(run.plan)}` }];
+}
+
+function checkEarlierApprovers(
+  { person }: CommandContext,
+  cluster: ClusterConfig,
+  earlier: readonly ApprovalRecord[],
+): RefusalReason | null {
+  if (earlier.length >= cluster.approvals.required) return null;
+  const verdicts = earlier.map(({ by }) => requireLink(cluster, person, { other: 'approver', principal: by }));
+  const denied = verdicts.find((verdict) => !verdict.allowed);
+  return denied === undefined ? null : toAccessRefusalReason(denied.reason);
 }
 
 function checkStopConfirmation(run: Run, { confirmStop, confirmsNewInstances }: ApprovalOptions): RefusalReason | null {
@@ -93,7 +110,7 @@ export function findRejectionBlocker(ctx: CommandContext, cluster: ClusterConfig
   const notPending = checkPending(run);
   if (notPending !== null) return notPending;
   if (isSamePerson(cluster, run.requestedBy, ctx.person)) return null;
-  const verdict = authorize({ person: ctx.person, action: 'approve', cluster, requestedBy: run.requestedBy });
+  const verdict = authorize({ person: ctx.person, action: 'approve', cluster, requestedBy: null });
   if (verdict.allowed || !requiresBreakGlass(run.plan))
     return verdict.allowed ? null : toAccessRefusalReason(verdict.reason);
   const breakGlassVerdict = authorize({

@@ -1,7 +1,8 @@
 /** Chooses whom a message mentions. Mentions come from the configuration and from accounts, never from free text. */
 import { isChatPrincipal, limitMentions } from '../../domain/common/person.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
-import { findClosedWindow, getApprovalTerms, getCanonicalPrincipal } from '../../domain/policy/policy.ts';
+import { getCanonicalPrincipal } from '../../domain/policy/identity.ts';
+import { findClosedWindow, getApprovalTerms } from '../../domain/policy/policy.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { findOngoingOutage } from '../problems/stored-outages.ts';
 import { isPartOf } from '../../domain/watch/shared-outage.ts';

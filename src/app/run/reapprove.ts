@@ -4,7 +4,7 @@
  */
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import { formatPerson, toPrincipal } from '../../domain/common/person.ts';
-import { getCanonicalPrincipal } from '../../domain/policy/policy.ts';
+import { getCanonicalPrincipal } from '../../domain/policy/identity.ts';
 import { listPauseReasons } from '../../domain/run/admission.ts';
 import { buildDecisionPrompt, type ApprovalRecord, type Run } from '../../domain/run/run.ts';
 import type { RunEvent } from '../../domain/timeline/event-payloads.ts';
@@ -20,7 +20,7 @@ import {
   checkApprovals,
   describeApproval,
   findOwnApproval,
-  loadApprovalValidity,
+  getApprovalScope,
   saveRenewalApprover,
 } from './approvers.ts';
 import { refuseDecision } from './refuse-decision.ts';
@@ -29,6 +29,8 @@ import { message, nextCommand, text } from '../../chat/build.ts';
 
 interface Reapproval {
   readonly renewal: RunEvent<'approve-again'>;
+  /** The approvals that count so far. */
+  readonly counting: readonly ApprovalRecord[];
   readonly breakGlass: string | null;
   readonly wait: boolean;
 }
@@ -41,17 +43,15 @@ export async function reapprove(
   request: Reapproval,
 ): Promise<void> {
   const { deps } = ctx;
-  const { renewal, breakGlass } = request;
-  const scope = renewal.isLeaseLost ? 'renewed' : 'all';
+  const { renewal, breakGlass, counting } = request;
   const by = getCanonicalPrincipal(cluster, toPrincipal(ctx.person));
-  const { counting } = await loadApprovalValidity(deps, run, scope);
   const needsMore = counting.length < cluster.approvals.required;
   if (breakGlass === null && needsMore && findOwnApproval(cluster, ctx.person, counting) !== undefined) {
     const reason = { code: 'already-decided', text: formatAlreadyApproved(run.id) } as const;
     return refuseDecision(ctx, cluster, run, [reason], 'approve');
   }
   await recordApproval(ctx, run, { by, reason: breakGlass });
-  const isApproved = (await checkApprovals(deps, run, scope)).shortfall === null;
+  const isApproved = (await checkApprovals(deps, run, getApprovalScope(run))).shortfall === null;
   const { retry } = renewal;
   if (isApproved && retry === null) await markReadyToResume(ctx, run);
   deps.outbox.kick();

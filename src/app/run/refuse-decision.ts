@@ -13,6 +13,7 @@ import {
 import { formatRefusedActionTitle } from '../../messages/answers/refusal-titles.ts';
 import { formatApproveCommand } from '../../messages/cards/plan.ts';
 import { buildReplanCommand } from '../../messages/cards/values.ts';
+import { formatRequestHereHint } from '../../messages/people.ts';
 import type { DecisionResult } from '../../ports/store.ts';
 import type { CommandContext } from '../context/command-context.ts';
 import { refuse } from '../context/error-replies.ts';
@@ -47,6 +48,7 @@ function suggestNextCommand(run: Run, reason: RefusalReason | undefined): RichTe
   if (code === 'confirm-stop' || code === 'confirm-dead' || code === 'break-glass-required') {
     return lxdCommand(formatApproveCommand(run.id, run.plan));
   }
+  if (code === 'accounts-unlinked') return formatRequestHereHint(run.id, buildReplanCommand(run));
   if (isReplanRefused(run)) return lxdCommand(`status ${run.cluster}`);
   if (code === 'expired' || code === 'stale') return lxdCommand(buildReplanCommand(run));
   if (code === 'already-decided') return lxdCommand(`runs ${run.id}`);

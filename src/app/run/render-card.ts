@@ -16,7 +16,12 @@ import { type IncidentRecord, listOpenProblems, selectProblems } from '../../dom
 import type { Incident } from '../../domain/incident/incident.ts';
 import { isRepair } from '../../domain/plan/plan.ts';
 import { requiresBreakGlass } from '../../domain/plan/plan.ts';
-import { findClosedWindow, getApprovalTerms, listRemainingApprovers } from '../../domain/policy/policy.ts';
+import {
+  findClosedWindow,
+  findRequesterLink,
+  getApprovalTerms,
+  listRemainingApprovers,
+} from '../../domain/policy/policy.ts';
 import { findApprovalRequest } from '../../domain/run/admission.ts';
 import { isEnded, isPending, type Run } from '../../domain/run/run.ts';
 import type { StepButton } from '../../messages/remediation-steps.ts';
@@ -27,7 +32,7 @@ import { findCluster } from '../context/cluster-lookup.ts';
 import { findLatestNote, findPrecedingRun } from '../incident/handover.ts';
 import { buildIncidentAction, listStateButtons } from '../incident/incident-actions.ts';
 import { findUnansweredCall } from '../incident/unanswered-call.ts';
-import { loadApprovalValidity } from './approvers.ts';
+import { getApprovalScope, loadApprovalValidity } from './approvers.ts';
 import { getApproverMentions, loadIncidentMentions } from './mentions.ts';
 import { findRecommendation } from './recommendation.ts';
 import { renderEntry, type RenderDeps } from './render-entry.ts';
@@ -229,8 +234,7 @@ export async function loadPlanView(deps: RenderDeps, run: Run, platform: Platfor
   const recommendation = await findRecommendation(deps.store, run.id);
   const cluster = findCluster(deps, run.cluster);
   const renewal = findApprovalRequest(run);
-  const scope = renewal?.isLeaseLost === true ? 'renewed' : 'all';
-  const { counting, lapsed } = await loadApprovalValidity(deps, run, scope);
+  const { counting, lapsed } = await loadApprovalValidity(deps, run, getApprovalScope(run));
   const now = deps.clock.nowMs();
   const windowOpensAt =
     renewal === undefined && !requiresBreakGlass(run.plan) ? findClosedWindow(cluster, run, now) : null;
@@ -253,6 +257,7 @@ export async function loadPlanView(deps: RenderDeps, run: Run, platform: Platfor
     lapsed,
     ...getApprovalTerms(cluster, run.plan, circumstances),
     approvers,
+    missingLink: cluster === undefined ? null : findRequesterLink(cluster, run, circumstances),
     ...(windowOpensAt !== null && { windowOpensAt }),
     windowZone: cluster?.changeWindow?.timezone,
     now,

@@ -16,6 +16,7 @@ import {
 import { splitCodeHash, type CompiledStep, type PlanStep } from '../../domain/plan/step.ts';
 import type { InvalidatedApproval } from '../../domain/policy/approval-validity.ts';
 import type { ApprovalRecord } from '../../domain/run/run.ts';
+import type { MissingLink } from '../../domain/timeline/access-params.ts';
 import { formatInvalidatedApprovals } from '../../messages/access.ts';
 import { summarizeLosses, type SummaryLine, summarizePlan } from '../../messages/cards/plan-summary.ts';
 import {
@@ -31,6 +32,7 @@ import {
 import { formatStrategySummary } from '../../messages/cards/values.ts';
 import { isoTime, formatMinutes, formatWindowTime, clockTime } from '../../text/time.ts';
 import { listAll, toSentence, truncateTitle } from '../../text/grammar.ts';
+import { formatMissingLinkNote } from '../../messages/people.ts';
 import { formatPlan } from '../../messages/plans/index.ts';
 import { formatCommandNote, formatStageTitle } from '../../messages/plans/stages.ts';
 import { formatTakeover } from '../../messages/plans/take-over.ts';
@@ -75,6 +77,8 @@ export interface PlanView {
   /** Who can still approve, starting with those on the card's platform. */
   readonly approvers: readonly string[];
   readonly allowRequester: boolean;
+  /** Set if some approvers cannot be told from the requester. */
+  readonly missingLink?: MissingLink | null;
   /** Set if the maintenance window stays closed until the request expires. */
   readonly windowOpensAt?: number;
   /** The time zone of the cluster's maintenance window, if it has one. */
@@ -326,7 +330,7 @@ function alternativeBlocks({ alternatives, run, plan }: PlanView): readonly Bloc
 
 /** Says who requested the run and why, how many approvals are still needed, from whom and until when. */
 function requestBlocks(view: PlanView): readonly Block[] {
-  const { expiresAt, now, lapsed = [] } = view;
+  const { expiresAt, now, lapsed = [], missingLink = null } = view;
   if (view.run === null) return [];
   const given = view.approvals.filter((record) => record.decision === 'approve');
   const left = Math.max(1, view.required - given.length);
@@ -341,6 +345,7 @@ function requestBlocks(view: PlanView): readonly Block[] {
       expiresAt === null ? '.' : PLAN_CARD.expires(formatMinutes(expiresAt - now), clockTime(expiresAt, now)),
     ),
     ...(lapsed.length === 0 ? [] : [text(formatInvalidatedApprovals(lapsed.map(({ says }) => says)))]),
+    ...(missingLink === null ? [] : [text(formatMissingLinkNote(missingLink))]),
     ...(isRepairLockedOut(view) ? repairNowBlocks(view.run, view.plan) : approveCommandBlocks(view)),
   ];
 }

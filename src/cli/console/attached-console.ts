@@ -8,8 +8,9 @@ import { createSession } from '../../adapters/console/session.ts';
 import { getConsoleSocketPaths } from '../../adapters/console/socket.ts';
 import { findDirectoryOwner } from '../../adapters/sqlite/directory-lock.ts';
 import { createIds } from '../../adapters/system/ids.ts';
-import { findSudoUser } from '../../config/sudo-user.ts';
+import { getOsUser } from '../../adapters/system/process-identity.ts';
 import { isDefaultDataDir } from '../../config/load.ts';
+import { findLogin } from '../../config/login.ts';
 import {
   formatExitEffect,
   formatConsoleStopping,
@@ -25,6 +26,7 @@ import {
   reportLostOutput,
   UNSUCCESSFUL_STATES,
 } from './console-terminal.ts';
+import { acceptName } from './user-name.ts';
 import { formatCliCommand, readVersion } from '../shared/installation.ts';
 import { findConfiguration, findDataDir, type SetupOptions } from '../shared/setup.ts';
 import { formatConsoleCommand } from '../shared/shell-hints.ts';
@@ -41,7 +43,7 @@ export async function attachToService(options: ConsoleOptions): Promise<number |
   if (scenario !== undefined || fresh) return null;
   const dataDir = findDataDir(data);
   if (dataDir === null) return null;
-  const connection = await connectToService({ dataDir, version: readVersion(), sudoUser: findSudoUser() });
+  const connection = await connectToService({ dataDir, version: readVersion(), login: findLogin(getOsUser()) });
   if (connection.kind === 'none') {
     // Do not fall back to the simulator here. It would write to the timeline of real clusters and cancel their runs.
     // The default directory is the exception, because the simulator's own data is in a folder below it.
@@ -66,17 +68,8 @@ async function runAttachedSession(service: AttachedService, { json, as }: Consol
   const terminal = openConsoleTerminal({ json });
   const { chat, output, isInteractive } = terminal;
   service.forwardTo(chat);
-  const { osUser, backend } = service;
-  const name = as ?? service.defaultName;
-  const session = createSession({
-    backend,
-    chat,
-    ids: createIds(),
-    name,
-    hasDefaultName: as === undefined,
-    osUser,
-    waitsForRuns: !isInteractive,
-  });
+  const name = acceptName(as, service) ?? service.login;
+  const session = createSession({ ...service, chat, ids: createIds(), name, waitsForRuns: !isInteractive });
   const greeting = formatAttachedGreeting({ version: readVersion(), clusters: service.clusters, name }, service.pid);
   if (!json) printGreeting(terminal, greeting);
   const interrupted = createShutdownSignal({ interrupts: !isInteractive });

@@ -3,7 +3,7 @@ import { listMemberNames } from '../../adapters/console/complete.ts';
 import { join } from 'node:path';
 import type { ConsoleChat } from '../../adapters/console/chat.ts';
 import type { TerminalOutput } from '../../adapters/console/output.ts';
-import { chooseDefaultName, createSession, isPersonName, type ConsoleSession } from '../../adapters/console/session.ts';
+import { createSession, isSimulation, type ConsoleSession } from '../../adapters/console/session.ts';
 import { createClock } from '../../adapters/system/clock.ts';
 import { createLog } from '../../adapters/system/log.ts';
 import { getOsUser } from '../../adapters/system/process-identity.ts';
@@ -11,8 +11,9 @@ import { createTimers } from '../../adapters/system/timers.ts';
 import type { DoctorCheck } from '../../app/context/deps.ts';
 import { startWatch } from '../../app/watch/start-watch.ts';
 import { createLockstep, type Lockstep } from '../../bootstrap.ts';
-import { findSudoUser } from '../../config/sudo-user.ts';
+import { findLogin } from '../../config/login.ts';
 import { hasChat } from '../../config/tokens.ts';
+import { isLoginName } from '../../domain/common/person.ts';
 import { isScheduled, type Run } from '../../domain/run/run.ts';
 import { createFailpoints, type Failpoints } from '../../engine/failpoints.ts';
 import { ARGUMENT_ERRORS } from '../../messages/cli/arguments.ts';
@@ -39,6 +40,7 @@ import {
   UNSUCCESSFUL_STATES,
   type ConsoleTerminal,
 } from './console-terminal.ts';
+import { acceptName } from './user-name.ts';
 import { reportUsageError, printStderr } from '../shared/usage-error.ts';
 import { readVersion } from '../shared/installation.ts';
 import { runLocalChecks } from '../shared/local-checks.ts';
@@ -68,7 +70,7 @@ export async function consoleCommand(args: readonly string[], failpoints = creat
   const parsed = parseOptionsOnly(args, types, USAGE);
   if (!parsed.ok) return reportUsageError(parsed.error);
   const values = parsed.value;
-  if (values.as !== undefined && !isPersonName(values.as)) {
+  if (values.as !== undefined && !isLoginName(values.as)) {
     return reportUsageError(ARGUMENT_ERRORS.invalidName(values.as));
   }
   const attached = await attachToService(values);
@@ -87,15 +89,14 @@ async function runConsole(setup: Setup, options: ConsoleOptions, failpoints: Fai
   if (!started.ok) return reportUsageError(started.error);
   const lockstep = started.value;
   if (setup.rehearsal?.isFresh === true) await abortOpenRuns(lockstep);
-  const [osUser, sudoUser] = [getOsUser(), findSudoUser()];
+  const osUser = getOsUser();
+  const user = { login: findLogin(osUser), osUser, isSimulated: isSimulation(setup.config.clusters) };
   const session = createSession({
     backend: lockstep,
     chat,
     ids: lockstep.deps.ids,
-    name: options.as ?? chooseDefaultName(osUser, sudoUser, setup.config.clusters),
-    hasDefaultName: options.as === undefined,
-    osUser,
-    sudoUser,
+    ...user,
+    name: acceptName(options.as, user),
     waitsForRuns: !isInteractive,
   });
   const clusters = setup.config.clusters.map(({ name }) => name);

@@ -99,8 +99,10 @@ async function runDemo(setup: Setup, stop: AbortSignal): Promise<number> {
     backend: lockstep,
     chat,
     ids: lockstep.deps.ids,
-    name: 'alice',
+    login: getOsUser(),
     osUser: getOsUser(),
+    isSimulated: true,
+    name: 'alice',
     waitsForRuns: true,
   });
   const keys = muteKeys(stop);

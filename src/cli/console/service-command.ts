@@ -9,7 +9,8 @@ import { createOutput, type TerminalOutput } from '../../adapters/console/output
 import { createSession } from '../../adapters/console/session.ts';
 import { createClock } from '../../adapters/system/clock.ts';
 import { createIds } from '../../adapters/system/ids.ts';
-import { findSudoUser } from '../../config/sudo-user.ts';
+import { getOsUser } from '../../adapters/system/process-identity.ts';
+import { findLogin } from '../../config/login.ts';
 import type { Problem } from '../../domain/common/problem.ts';
 import { err, ok, type Result } from '../../domain/common/result.ts';
 import type { JsonOutput, RefusalData } from '../../json/data.ts';
@@ -18,6 +19,7 @@ import { SERVICE_COMMAND_ERRORS, formatRunContinues } from '../../messages/cli/s
 import { raceWithAbort } from '../../ports/abortable.ts';
 import type { Address, ChatPort, DeliveryResult, RenderedMessage } from '../../ports/chat.ts';
 import { reportLostOutput } from './console-terminal.ts';
+import { acceptName } from './user-name.ts';
 import { formatCliCommand, readVersion } from '../shared/installation.ts';
 import { formatJsonReport, toReportError, type ReportError } from '../query/query-report.ts';
 import {
@@ -76,27 +78,14 @@ async function execute(command: ServiceCommand, args: readonly string[], isJson:
   const given = { config, data, as, clustersPath: findConfiguration() ?? 'clusters.yaml', hasService: true };
   const service = await connect(request.value, given);
   if (!service.ok) return fail(USAGE_EXIT, service.error);
-  const { defaultName, osUser } = service.value;
+  const paths = { ...given, as: acceptName(as, service.value) };
   // With --json, standard output is reserved for the document, so progress goes to standard error.
   const output = isJson ? createOutput(process.stderr, false) : createOutput(process.stdout, isScreen());
   const interrupted = createShutdownSignal({ interrupts: true });
-
-  const hasSudoName = as === undefined && defaultName !== osUser;
-  const isWithheld = (reply: JsonOutput | null): boolean => hasSudoName && mayLackRole(reply);
-  const sendAs = async (name: string): Promise<Attempt> => {
-    // A name from SUDO_USER is repeated too: a second sudo, as in a root shell, would replace it with root.
-    const repeated = as ?? (name === osUser ? undefined : name);
-    const mayLackOperator = repeated !== undefined && followsRun && command.definition.role !== 'operate';
-    const deniedCommands = mayLackOperator ? await listDeniedCommands(service.value, given, name, interrupted) : [];
-    const paths = { ...given, as: repeated, deniedCommands };
-    const cards = createCardTracker(isJson && !followsRun ? null : output, paths, isWithheld);
-    service.value.forwardTo(cards);
-    return { cards, outcome: await converse(service.value, request.value, { name, cards, paths, interrupted }) };
-  };
+  const cards = createCardTracker(isJson && !followsRun ? null : output, paths);
+  service.value.forwardTo(cards);
   try {
-    const first = await sendAs(as ?? defaultName);
-    const outcome =
-      hasSudoName && !interrupted.aborted ? await fallBackToOsUser(first, () => sendAs(osUser)) : first.outcome;
+    const outcome = await converse(service.value, request.value, { cards, paths, interrupted });
     const exitCode = outcome.error === null ? getExitCode(command, outcome.cards, followsRun) : outcome.exitCode;
     return { ...outcome, exitCode: reportLostOutput(output) ? 1 : exitCode };
   } finally {
@@ -104,57 +93,11 @@ async function execute(command: ServiceCommand, args: readonly string[], isJson:
   }
 }
 
-/** Asks the service for the name's roles, because a result suggests follow-up requests that an approver may not make. */
-async function listDeniedCommands(
-  service: AttachedService,
-  paths: HintPaths,
-  name: string,
-  interrupted: AbortSignal,
-): Promise<readonly string[]> {
-  const { backend, osUser, gone } = service;
-  const stop = AbortSignal.any([interrupted, gone]);
-  const cards = createCardTracker(null, paths, () => false);
-  service.forwardTo(cards);
-  const chat = { ...cards, button: () => null };
-  const session = createSession({ backend, chat, ids: createIds(), name, osUser, waitsForRuns: false });
-  await session.line('whoami', stop);
-  await session.settle(stop);
-  const isDenied = cards
-    .list()
-    .some(({ data }) => data?.kind === 'whoami' && data.clusters.every(({ roles }) => !roles.includes('operator')));
-  const requests = SERVICE_COMMANDS.map(({ definition }) => definition).filter(({ role }) => role === 'operate');
-  return isDenied ? requests.map((request) => request.name) : [];
-}
-
-interface Attempt {
-  readonly cards: CardTracker;
-  readonly outcome: Outcome;
-}
-
-/**
- * Repeats a command as the OS user if the login behind sudo lacks the role. The service still knows the login, and does
- * not count it as a second person. If both lack the role, the first answer stands.
- */
-async function fallBackToOsUser(first: Attempt, sendAsOsUser: () => Promise<Attempt>): Promise<Outcome> {
-  const isDenied = ({ cards }: Attempt): boolean => cards.list().some(({ data }) => mayLackRole(data));
-  if (!isDenied(first)) return first.outcome;
-  const second = await sendAsOsUser();
-  if (!isDenied(second)) return second.outcome;
-  await first.cards.printWithheld();
-  return first.outcome;
-}
-
-/** A cluster that the user may not view is reported as unknown, and so are its runs. */
-function mayLackRole(data: JsonOutput | null): boolean {
-  if (data?.kind === 'problem') return data.code === 'unknown-cluster' || data.code === 'unknown-run';
-  return data?.kind === 'refusal' && data.reasons.every(({ code }) => code === 'not-allowed');
-}
-
 async function connect({ config, data }: ServiceRequest, paths: HintPaths): Promise<Result<AttachedService, Problem>> {
   const dataDir = findDataDir(data);
   if (dataDir === null)
     return err({ code: 'config-invalid', ...SERVICE_COMMAND_ERRORS.environment(formatCliCommand('config validate')) });
-  const connection = await connectToService({ dataDir, version: readVersion(), sudoUser: findSudoUser() });
+  const connection = await connectToService({ dataDir, version: readVersion(), login: findLogin(getOsUser()) });
   if (connection.kind === 'problem') return err({ code: 'no-service', ...connection.problem });
   if (connection.kind === 'none') {
     const start = formatCommandWithPaths('start', paths);
@@ -179,7 +122,6 @@ function resolveFile(path: string): string {
 }
 
 interface Conversation {
-  readonly name: string;
   readonly cards: CardTracker;
   readonly paths: HintPaths;
   readonly interrupted: AbortSignal;
@@ -188,20 +130,12 @@ interface Conversation {
 async function converse(
   service: AttachedService,
   request: ServiceRequest,
-  { name, cards, paths, interrupted }: Conversation,
+  { cards, paths, interrupted }: Conversation,
 ): Promise<Outcome> {
-  const { backend, osUser, gone } = service;
+  const { backend, gone } = service;
   const stop = AbortSignal.any([interrupted, gone]);
   const chat = { ...cards, button: () => null };
-  const session = createSession({
-    backend,
-    chat,
-    ids: createIds(),
-    name,
-    hasDefaultName: request.as === undefined,
-    osUser,
-    waitsForRuns: false,
-  });
+  const session = createSession({ ...service, chat, ids: createIds(), name: paths.as, waitsForRuns: false });
   await session.line(request.line, stop);
   await session.settle(stop);
   const run = findRun(cards.list())?.id ?? null;
@@ -270,20 +204,14 @@ interface CardTracker extends ChatPort {
   /** Returns the latest version of each card that has data, with the most recently changed one last. */
   list(): readonly RenderedMessage[];
   nextChange(): Promise<void>;
-  printWithheld(): Promise<void>;
 }
 
 /** Remembers the cards and prints them with commands for the shell. An input error is left to the caller to report. */
-function createCardTracker(
-  output: TerminalOutput | null,
-  paths: HintPaths,
-  isWithheld: (data: JsonOutput | null) => boolean,
-): CardTracker {
+function createCardTracker(output: TerminalOutput | null, paths: HintPaths): CardTracker {
   const printer =
     output === null ? null : createConsoleChat({ output, clock: createClock(), json: false, layout: outputLayout });
   const cards = new Map<string, RenderedMessage>();
   const hidden = new Set<string>();
-  const withheld: (() => Promise<unknown>)[] = [];
   let notify = (): void => undefined;
   const receive = async (
     kind: 'post' | 'edit',
@@ -306,10 +234,7 @@ function createCardTracker(
     if (data === null && message.actions.some(({ command }) => command?.startsWith('approve '))) hidden.add(id);
     if (data?.kind !== 'problem' && !hidden.has(id)) {
       const place = data === null ? address : { ...address, thread: null };
-      const print = async (): Promise<unknown> =>
-        kind === 'post' ? printer?.post(place, card, id) : printer?.edit(place, id, card);
-      if (isWithheld(data)) withheld.push(print);
-      else await print();
+      await (kind === 'post' ? printer?.post(place, card, id) : printer?.edit(place, id, card));
     }
     notify();
     return { kind: 'delivered', externalId: id };
@@ -319,9 +244,6 @@ function createCardTracker(
     post: (address, rendered, id) => receive('post', address, id, rendered),
     edit: (address, id, rendered) => receive('edit', address, id, rendered),
     list: () => [...cards.values()],
-    async printWithheld() {
-      for (const print of withheld) await print();
-    },
     nextChange: () =>
       new Promise((resolve) => {
         notify = resolve;

@@ -5,11 +5,11 @@
 import { COMMANDS } from '../../../commands/index.ts';
 import { quoteIfNeeded, type Command, type Param } from '../../app/parser/command-definition.ts';
 import { tokenize } from '../../app/parser/tokenize.ts';
+import { isLoginName } from '../../domain/common/person.ts';
 import type { Problem } from '../../domain/common/problem.ts';
 import { err, ok, type Result } from '../../domain/common/result.ts';
 import { ARGUMENT_ERRORS } from '../../messages/cli/arguments.ts';
 import { needsService, SERVICE_COMMAND_HELP, toShellName } from '../../messages/cli/manual.ts';
-import { isPersonName } from '../../adapters/console/session.ts';
 import { CLI_COMMANDS, parseSyntax, type CommandSyntax } from './command-syntax.ts';
 import { parseOptions, type OptionTypes, type PathOptions } from '../shared/options.ts';
 
@@ -85,7 +85,7 @@ export function parseServiceRequest(command: ServiceCommand, args: readonly stri
   if (!parsed.ok) return parsed;
   const values: Readonly<Record<string, string | boolean | undefined>> = parsed.value.values;
   const [as, config, data] = ['as', 'config', 'data'].map((name) => values[name]?.toString());
-  if (as !== undefined && !isPersonName(as)) return err({ code: 'bad-argument', ...ARGUMENT_ERRORS.invalidName(as) });
+  if (as !== undefined && !isLoginName(as)) return err({ code: 'bad-argument', ...ARGUMENT_ERRORS.invalidName(as) });
   const given = listOptions(definition).flatMap(([name]) => {
     const value = values[name] ?? false;
     return value === false ? [] : [{ name, value }];

@@ -22,7 +22,6 @@ export async function connectServiceProber(
     dataDir,
     version,
     handshakeTimeoutMs: HANDSHAKE_TIMEOUT_MS,
-    isQuery: true,
   });
   if (connection.kind !== 'attached') return null;
   const { service } = connection;

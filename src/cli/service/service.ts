@@ -11,7 +11,7 @@ import { ensureConsoleCard } from '../../app/routing/card-link.ts';
 import { queueMissingCards } from '../../app/routing/follow-channels.ts';
 import { requireRunId } from '../../domain/common/ids.ts';
 import { createConsoleServer } from '../../adapters/console/server.ts';
-import { chooseDefaultName } from '../../adapters/console/session.ts';
+import { isSimulation } from '../../adapters/console/session.ts';
 import type { SqliteStore } from '../../adapters/sqlite/open-store.ts';
 import { createClock } from '../../adapters/system/clock.ts';
 import { createIds } from '../../adapters/system/ids.ts';
@@ -136,7 +136,7 @@ export async function startService(options: ServiceOptions): Promise<Result<Serv
     findRun: (run) => lockstep.store.findRun(run),
     outboxIdle: () => lockstep.outboxIdle('console'),
     memberNames: () => listMemberNames(config.clusters),
-    defaultName: (osUser, sudoUser) => chooseDefaultName(osUser, sudoUser, config.clusters),
+    isSimulated: () => isSimulation(config.clusters),
     clustersPath: config.clustersPath ?? undefined,
     async probe(key, probeOptions) {
       const cluster = config.clusters.find((each) => computeProbeKey(each) === key);

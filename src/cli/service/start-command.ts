@@ -27,6 +27,7 @@ import { startService, type Service, type ServiceOptions } from './service.ts';
 import { formatCommandWithPaths } from '../shared/shell-hints.ts';
 import { createShutdownSignal } from '../shared/signals.ts';
 import { installUncaughtErrorHandlers } from './uncaught-errors.ts';
+import { listIdentityWarnings } from './identity-warnings.ts';
 import { createSystemdStatus, type SystemdStatus } from './systemd-status.ts';
 
 const USAGE = formatShellUsage('start');
@@ -43,7 +44,7 @@ const RETRY_MS = 5_000;
 export async function startCommand(args: readonly string[]): Promise<number> {
   const parsed = parseOptionsOnly(args, { config: 'string', data: 'string', wait: 'boolean' } as const, USAGE);
   if (!parsed.ok) return reportUsageError(parsed.error);
-  const opened = openConfigured({ ...parsed.value, selectWarnings: withoutMissingTokenWarnings });
+  const opened = openConfigured({ ...parsed.value, selectWarnings: listStartupWarnings });
   if (!opened.ok) return opened.exitCode;
   if (!hasChat(opened.setup.config)) {
     const { config = opened.setup.config.clustersPath ?? undefined } = parsed.value;
@@ -54,8 +55,9 @@ export async function startCommand(args: readonly string[]): Promise<number> {
 }
 
 /** Without any token, one warning about that replaces the warning for each configured channel. */
-function withoutMissingTokenWarnings(config: Config): readonly ConfigProblem[] {
-  return config.warnings.filter((warning) => hasChat(config) || !isMissingTokenWarning(warning));
+function listStartupWarnings(config: Config): readonly ConfigProblem[] {
+  const warnings = config.warnings.filter((warning) => hasChat(config) || !isMissingTokenWarning(warning));
+  return [...warnings, ...listIdentityWarnings(config)];
 }
 
 async function serve(setup: Setup, { wait, ...paths }: PathOptions & { readonly wait: boolean }): Promise<number> {

@@ -16,10 +16,8 @@ export interface HintPaths extends PathOptions {
   /** The configuration in use. The console needs it even if it is the default, or it would start the simulator. */
   readonly clustersPath: string;
   readonly hasService?: boolean;
-  /** The value for `--as`. Without it, a requester who pastes `approve` would count as a second person. */
+  /** The value for `--as` in a simulation. */
   readonly as?: string | undefined;
-  /** The commands for which `as` lacks the role, and is left out. */
-  readonly deniedCommands?: readonly string[];
 }
 
 const CHAT_PREFIX = '/lxd ';
@@ -43,10 +41,8 @@ export function formatCommandWithPaths(line: string, paths: PathOptions): string
   return formatCliCommand([line, ...formatPathOptions(paths)].join(' '));
 }
 
-function formatNameOption(command: string, { as, deniedCommands = [] }: HintPaths): readonly string[] {
-  return as !== undefined && needsService(command) && !deniedCommands.includes(command)
-    ? [`--as ${quoteForShell(as)}`]
-    : [];
+function formatNameOption(command: string, { as }: HintPaths): readonly string[] {
+  return as !== undefined && needsService(command) ? [`--as ${quoteForShell(as)}`] : [];
 }
 
 export function formatConsoleCommand({ config, data, as, clustersPath }: HintPaths): string {

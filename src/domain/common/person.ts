@@ -10,17 +10,13 @@ export type Platform = (typeof PLATFORMS)[number];
 
 export interface Person {
   readonly platform: Platform;
-  /** The Slack user ID (`U…`), Discord snowflake or console user name. */
+  /** The Slack user ID (`U…`), Discord snowflake or login. On a simulated cluster, a console user can choose it. */
   readonly id: string;
   readonly displayName: string;
-  /** Group principals, such as `slack:group:S…` or `discord:role:ID`. */
+  /** Group principals, such as `slack:group:S…` or `discord:role:ID`. A login also has the roles of its OS user. */
   readonly groups: readonly string[];
-  /** The OS user behind a self-declared console identity. Null on chat platforms. */
+  /** The user that a console runs as, such as root under sudo. Null on chat platforms. */
   readonly osUser: string | null;
-  /** The login that started the console through sudo, as the console reports it. */
-  readonly sudoUser?: string | undefined;
-  /** The console user gave no name, so `id` may be a shared account such as root. */
-  readonly hasDefaultName?: boolean | undefined;
   /**
    * The user belongs to another organization and joins through a shared channel. The wildcard `*` matches such users
    * only if the cluster allows guests.
@@ -32,13 +28,15 @@ export function toPrincipal(person: Person): string {
   return `${person.platform}:${person.id}`;
 }
 
-/**
- * Formats a user for display and for the audit log. A console identity is self-declared, not authenticated, so it is
- * labeled as such and includes the OS user.
- */
+/** Returns undefined for the wildcard. */
+export function getPlatform(principal: string): Platform | undefined {
+  return PLATFORMS.find((platform) => principal.startsWith(`${platform}:`));
+}
+
+/** Formats a user for display and for the audit log. A console user is labeled as such, with the OS user. */
 export function formatPerson(person: Person): string {
   if (person.platform !== 'console') return person.displayName;
-  return `console:${person.id} (OS user ${person.osUser ?? 'unknown'}${formatSudoUser(person)})`;
+  return `console:${person.id} (OS user ${person.osUser ?? 'unknown'})`;
 }
 
 /** Shortens a result of `formatPerson` to the name that cards show. The timeline's exports keep the rest. */
@@ -49,20 +47,6 @@ export function toDisplayName(describedAs: string): string {
 /** Accepts the login names of directory services too, such as `dana@example.com` and `CORP\dana`. */
 export function isLoginName(name: string): boolean {
   return /^\w[\w.@\\-]{0,63}$/.test(name);
-}
-
-/** This format is stored with runs and approvals, and `isSameLogin` reads it back. */
-function formatSudoUser({ sudoUser }: Person): string {
-  return sudoUser === undefined ? '' : `, sudo by ${sudoUser}`;
-}
-
-/**
- * Whether a user who gave no name has the sudo login that is recorded in `describedAs`, a result of `formatPerson`. A
- * user who gives a name is taken at their word, because several people can share one login.
- */
-export function isSameLogin(describedAs: string, person: Person): boolean {
-  if (person.hasDefaultName !== true || person.sudoUser === undefined) return false;
-  return describedAs.startsWith('console:') && describedAs.endsWith(`${formatSudoUser(person)})`);
 }
 
 export function isChatPrincipal(principal: string): boolean {

@@ -47,6 +47,7 @@ export const REFUSAL_CODES = [
   'run-active',
   'not-allowed',
   'own-approval',
+  'accounts-unlinked',
   'console-approval-disallowed',
   'already-decided',
   'approval-required',

@@ -81,7 +81,7 @@ export interface ApprovalPolicy {
   readonly expiresMs: number;
   /** Replaces `expiresMs` for a scheduled run. */
   readonly scheduledExpiresMs?: number;
-  /** Whether approvals from the console count. Console identities are asserted, not authenticated. */
+  /** Whether approvals from the console count. */
   readonly console: boolean;
   /** Principals who may approve alone if they give a reason. */
   readonly breakGlass: readonly string[];
@@ -150,6 +150,8 @@ export interface ClusterConfig {
   readonly reboot?: RebootSettings;
   /** Linked identities: each entry lists all principals of one person. Absent if none are linked. */
   readonly people?: readonly (readonly string[])[];
+  /** The members are the simulator's, so that one person may play several in the console. */
+  readonly isSimulated?: true;
   /** The monitoring interval, or null if monitoring is off. */
   readonly watchEveryMs: number | null;
 }

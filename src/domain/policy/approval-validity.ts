@@ -1,11 +1,12 @@
 /**
  * Determines which approvals of a run are still valid. An approval counts only if its approver could still give it now.
- * Each person counts once, even if the configuration has since linked several of their accounts. All functions are
- * pure.
+ * Each person counts once, even if the configuration has since linked several of their accounts, and only if they can
+ * be told from the earlier approvers. All functions are pure.
  */
 import type { ClusterConfig } from '../observation/cluster-config.ts';
-import type { Person } from '../common/person.ts';
-import { getApprovalAction, authorize, getCanonicalPrincipal } from './policy.ts';
+import { type Person, toPrincipal } from '../common/person.ts';
+import { getCanonicalPrincipal, lacksLink } from './identity.ts';
+import { getApprovalAction, authorize } from './policy.ts';
 import type { ApprovalRecord, Run } from '../run/run.ts';
 import type { ApprovalStatus } from '../run/admission.ts';
 import type { InvalidApprovalParams, InvalidationReason } from '../timeline/access-params.ts';
@@ -40,15 +41,12 @@ export function evaluateApprovals(
 ): ApprovalValidity {
   const counting: ApprovalRecord[] = [];
   const lapsed: InvalidatedApproval[] = [];
-  const people = new Set<string>();
   for (const approval of approvals) {
     const { record } = approval;
     if (record.decision !== 'approve') continue;
-    const identity = getCanonicalPrincipal(cluster, record.by);
-    const why = findInvalidationReason(cluster, run, approval) ?? (people.has(identity) ? 'same-person' : null);
+    const why = findInvalidationReason(cluster, run, approval) ?? compareWithEarlier(cluster, approval, counting);
     if (why === null) counting.push(record);
     else lapsed.push({ record, says: { by: record.describedAs, why, cluster: cluster.name } });
-    if (why === null) people.add(identity);
   }
   return { counting, lapsed };
 }
@@ -58,6 +56,19 @@ export function toApprovalStatus(cluster: ClusterConfig, { counting, lapsed }: A
   const { required } = cluster.approvals;
   if (isBreakGlass || counting.length >= required) return { shortfall: null, isBreakGlass };
   return { shortfall: { lapsed: lapsed.map(({ says }) => says), counting: counting.length, required }, isBreakGlass };
+}
+
+function compareWithEarlier(
+  cluster: ClusterConfig,
+  { record, person }: GivenApproval,
+  earlier: readonly ApprovalRecord[],
+): InvalidationReason | null {
+  const identity = getCanonicalPrincipal(cluster, record.by);
+  if (earlier.some(({ by }) => getCanonicalPrincipal(cluster, by) === identity)) return 'same-person';
+  // A break-glass approval needs no other person.
+  if (record.reason !== null) return null;
+  const account = person === null ? record.by : toPrincipal(person);
+  return earlier.some(({ by }) => lacksLink(cluster, by, account)) ? 'unlinked' : null;
 }
 
 function findInvalidationReason(
@@ -70,6 +81,7 @@ function findInvalidationReason(
   const verdict = authorize({ person, action, cluster, requestedBy: run.requestedBy });
   if (verdict.allowed) return null;
   if (verdict.reason.code === 'own-approval') return 'requester';
+  if (verdict.reason.code === 'accounts-unlinked') return 'unlinked';
   if (verdict.reason.code === 'console-approval-disallowed') return 'console';
   if (isUnconfirmed === true) return 'unconfirmed';
   return action === 'approve' ? 'no-approver' : 'not-for-glass';

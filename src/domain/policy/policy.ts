@@ -8,12 +8,13 @@
  */
 import type { RefusalCode } from '../finding/refusal-codes.ts';
 import { assertNever } from '../common/assert-never.ts';
-import { isSameLogin, toPrincipal, type Person, type Platform } from '../common/person.ts';
-import type { AccessDenialParams } from '../timeline/access-params.ts';
+import { toPrincipal, type Person, type Platform } from '../common/person.ts';
+import type { AccessDenialParams, MissingLink } from '../timeline/access-params.ts';
 import type { ClusterConfig } from '../observation/cluster-config.ts';
 import { listDeadMembers, requiresBreakGlass, type Plan } from '../plan/plan.ts';
 import type { ApprovalRecord, Run } from '../run/run.ts';
 import { findNextOpening, isWithinWindow } from './change-window.ts';
+import { findMissingLink, getCanonicalPrincipal, isSamePerson, isSharedAccount, lacksLink } from './identity.ts';
 import { declaresDead } from '../common/operation-names.ts';
 import { isRecovery } from '../common/strategy-names.ts';
 
@@ -47,13 +48,6 @@ const ALLOWED: AuthorizationResult = { allowed: true };
 export function mayView(person: Person, cluster: ClusterConfig): boolean {
   const { viewers, operators, approvers } = cluster.roles;
   return isListed(cluster, person, [...viewers, ...operators, ...approvers, ...cluster.approvals.breakGlass]);
-}
-
-/** Whether a role lists this principal. The wildcard does not count, because every cluster has it by default. */
-export function hasNamedRole(clusters: readonly ClusterConfig[], principal: string): boolean {
-  return clusters.some(({ roles, approvals }) =>
-    [roles.viewers, roles.operators, roles.approvers, approvals.breakGlass].some((list) => list.includes(principal)),
-  );
 }
 
 export function authorize(request: AuthorizationRequest): AuthorizationResult {
@@ -161,12 +155,28 @@ function authorizeApproval(
   if (!isListed(cluster, person, approvers)) return denyMissingRole(cluster, 'approver', approvers);
   const console = checkConsoleApproval(person, cluster);
   if (console !== null) return console;
-  if (isSamePerson(cluster, requestedBy, person) && !cluster.approvals.allowRequester) {
+  if (requestedBy === null || cluster.approvals.allowRequester) return ALLOWED;
+  if (isSamePerson(cluster, requestedBy, person)) {
     const others = approvers.filter((principal) => !isSamePerson(cluster, principal, person));
     const params = { of: 'own', what: isOverride ? 'word' : 'plan', nobody: others.length === 0 } as const;
     return deny('own-approval', params, others);
   }
-  return ALLOWED;
+  return requireLink(cluster, person, { other: 'requester', principal: requestedBy });
+}
+
+/** Denies an approval if the person could be the requester, or an earlier approver, under another account. */
+export function requireLink(
+  cluster: ClusterConfig,
+  person: Person,
+  { other, principal }: { readonly other: 'requester' | 'approver'; readonly principal: string },
+): AuthorizationResult {
+  const account = toPrincipal(person);
+  if (!lacksLink(cluster, principal, account)) return ALLOWED;
+  const link = isSharedAccount(cluster, account) ? null : findMissingLink(cluster, principal, [account]);
+  return deny(
+    'accounts-unlinked',
+    link === null ? { of: 'shared-account', account } : { of: 'unlinked', other, account, link },
+  );
 }
 
 /**
@@ -177,26 +187,6 @@ export function authorizeManualOverride(request: Omit<AuthorizationRequest, 'act
   const { cluster } = request;
   const strict = { ...cluster, approvals: { ...cluster.approvals, allowRequester: false } };
   return authorizeApproval({ ...request, action: 'approve', cluster: strict }, true);
-}
-
-/**
- * Returns a person's canonical principal: the first of their linked accounts in the configuration. A person with linked
- * Slack and Discord accounts therefore counts once. Roles are still granted per account.
- */
-export function getCanonicalPrincipal(cluster: ClusterConfig, principal: string): string {
-  return cluster.people?.find((linked) => linked.includes(principal))?.[0] ?? principal;
-}
-
-/** Returns the requester to check a person against: the person themselves, if they requested the run under another name. */
-export function getRequester(run: Pick<Run, 'requestedBy' | 'requesterDescribedAs'>, person: Person): string {
-  return isSameLogin(run.requesterDescribedAs, person) ? toPrincipal(person) : run.requestedBy;
-}
-
-export function isSamePerson(cluster: ClusterConfig, principal: string | null, person: Person): boolean {
-  return (
-    principal !== null &&
-    getCanonicalPrincipal(cluster, principal) === getCanonicalPrincipal(cluster, toPrincipal(person))
-  );
 }
 
 /**
@@ -258,6 +248,16 @@ export function getApprovalTerms(
   if (isWindowClosed || requiresBreakGlass(plan))
     return { required: 1, approvers: approvals.breakGlass, allowRequester: true };
   return { required: approvals.required, approvers: roles.approvers, allowRequester: approvals.allowRequester };
+}
+
+/** Says what `people` lacks before every approver can approve the run, or returns null. */
+export function findRequesterLink(
+  cluster: ClusterConfig,
+  { plan, requestedBy }: Pick<Run, 'plan' | 'requestedBy'>,
+  circumstances: ApprovalCircumstances = {},
+): MissingLink | null {
+  const { approvers, allowRequester } = getApprovalTerms(cluster, plan, circumstances);
+  return allowRequester ? null : findMissingLink(cluster, requestedBy, approvers);
 }
 
 /**

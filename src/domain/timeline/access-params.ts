@@ -1,7 +1,18 @@
 /** Message params for denied actions and invalidated approvals. The messages are in `src/messages`. */
 import type { RunType } from '../common/operation-names.ts';
 import type { ClusterName } from '../common/ids.ts';
+import type { Platform } from '../common/person.ts';
 import type { ChangeWindow } from '../observation/cluster-config.ts';
+
+/** What `people` lacks before a person can be told from the users of other platforms. */
+export interface MissingLink {
+  /** The person's known accounts. */
+  readonly accounts: readonly string[];
+  /** The platforms whose users could be that person. */
+  readonly platforms: readonly Platform[];
+  /** The only known account is one such as root, which several people can use. */
+  readonly isShared: boolean;
+}
 
 export type AccessDenialParams =
   /** The user lacks the role. `nobody`: the configuration assigns the role to no one. */
@@ -17,6 +28,14 @@ export type AccessDenialParams =
    * approver is configured.
    */
   | { readonly of: 'own'; readonly what: 'plan' | 'word'; readonly nobody: boolean }
+  /** The user's `account` could belong to the requester or to an earlier approver. */
+  | {
+      readonly of: 'unlinked';
+      readonly other: 'requester' | 'approver';
+      readonly account: string;
+      readonly link: MissingLink;
+    }
+  | { readonly of: 'shared-account'; readonly account: string }
   | { readonly of: 'console'; readonly cluster: ClusterName }
   | { readonly of: 'takes-glass'; readonly what: RunType | 'take-over' }
   | { readonly of: 'window'; readonly cluster: ClusterName; readonly window: ChangeWindow };
@@ -25,6 +44,7 @@ export type AccessDenialParams =
 export type InvalidationReason =
   | 'same-person'
   | 'requester'
+  | 'unlinked'
   | 'console'
   | 'no-approver'
   | 'not-for-glass'

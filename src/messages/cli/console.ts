@@ -23,6 +23,10 @@ export function formatAttachedGreeting({ version, clusters, name }: GreetingPara
   return `Attached to the Lockstep ${version} service (PID ${pid}), clusters: ${clusters.join(', ')}. You are ${name}.`;
 }
 
+export function formatNameIgnored(name: string, login: string): string {
+  return `--as ${name} is ignored, because only a simulated cluster accepts it. You are ${login}, your login.`;
+}
+
 export function formatConsoleHelpHint(): string {
   return 'Type "help" to list the commands.';
 }
@@ -120,6 +124,10 @@ export const CONSOLE_INPUT_ERRORS = {
   name: (): Hint => ({
     text: '/as requires a name that contains only letters, digits, dots, hyphens and underscores.',
     next: '/as alice',
+  }),
+  realCluster: (login: string): Hint => ({
+    text: `Only a simulated cluster accepts /as. You are still ${login}, your login.`,
+    next: 'Ask the other person to enter the command under their own login, or in chat.',
   }),
   bytes: (): Hint => ({
     text: 'The input is not valid UTF-8. The command was not run.',

@@ -119,7 +119,7 @@ export const MANUAL = {
     more: 'If a service is using the data directory, the console attaches to it. With no service and no --config, it starts a simulated cluster on this machine. The simulator refuses a data directory that contains real clusters.',
     options: {
       '--config': 'Cluster configuration. Without this option and without a service, the console uses the simulator.',
-      '--as': 'User name in the console. Default: SUDO_USER if a role names that user, and otherwise the OS user.',
+      '--as': 'The user to play on a simulated cluster. On a real one, you are your login.',
       '--json': 'Print replies as JSON lines.',
     },
   },
@@ -244,8 +244,7 @@ export const SERVICE_COMMAND_HELP = {
   options: {
     '--wait':
       'Follow the run until it ends or pauses. The exit code is 0 if it succeeds or there is nothing to do, 3 if it pauses, and otherwise 1.',
-    '--as':
-      'User name for roles and approvals. Default: SUDO_USER if a role names that user, and otherwise the OS user.',
+    '--as': 'The user to play on a simulated cluster. On a real one, you are your login.',
     '--config': 'Refuse unless the service uses this configuration.',
   },
 } as const;
@@ -317,7 +316,7 @@ export const MAN_PAGE = {
     ['LOCKSTEP_DATA', 'Path of the data directory.'],
     ['LOCKSTEP_LOG_LEVEL', 'One of debug, info, warn, error and silent.'],
     ['LOCKSTEP_METRICS_PORT', 'Port on which the service serves metrics and health checks.'],
-    ['SUDO_USER', 'Recorded beside the user name. It is the default for --as if a role names that user.'],
+    ['SUDO_USER', 'Your login for roles and approvals, if the kernel has no login UID for the process.'],
     ['NO_COLOR', 'Disables colors.'],
   ],
   files: [

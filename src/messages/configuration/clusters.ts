@@ -84,10 +84,6 @@ export const CLUSTER_CONFIG_ERRORS = {
     text: 'The maintenance window has no days, so changes would never be allowed.',
     next: 'List the days, for example days: [mon, tue], or omit days.',
   }),
-  consoleApprovalsEnabled: (): Hint => ({
-    text: 'Console approvals are enabled, but a console user can claim any name.',
-    next: 'Chat is configured, so disable them with approvals: {console: false}.',
-  }),
   /** `variable` is the environment variable for the token of the channel's platform. */
   noToken: (channel: string, variable: string): Hint => ({
     text: `Nothing will be posted to channel ${channel} because no token is set for its platform.`,

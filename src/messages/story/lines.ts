@@ -155,6 +155,7 @@ function formatDenial({ reasons }: RunEvent<'refused'>): string {
     return `did not ${reasons.includes('confirm-dead') ? 'type the right member names' : 'give the required confirmation'}`;
   if (reasons.includes('not-allowed')) return 'is not allowed to';
   if (reasons.includes('own-approval')) return 'is its requester';
+  if (reasons.includes('accounts-unlinked')) return 'could not be identified as another person';
   return reasons.includes('outside-change-window') ? 'the maintenance window is closed' : 'was refused';
 }
 

@@ -28,7 +28,7 @@ beforeEach(() => {
 });
 
 const tryConnect = (timeoutMs = 10_000) =>
-  connectToService({ dataDir, version: VERSION, handshakeTimeoutMs: timeoutMs });
+  connectToService({ dataDir, version: VERSION, handshakeTimeoutMs: timeoutMs, login: 'dana' });
 
 async function attach(): Promise<AttachedService> {
   const result = await tryConnect();
@@ -52,7 +52,7 @@ async function startConsoleServer(
     findRun: () => Promise.resolve(null),
     outboxIdle: () => Promise.resolve(),
     memberNames: () => ({ prod: ['m1'] }),
-    defaultName: (osUser) => osUser,
+    isSimulated: () => false,
   };
   consoleServer.open(host);
   onTestFinished(() => {
@@ -82,7 +82,7 @@ async function listen(onConnection: (socket: Socket) => void): Promise<Server> {
 
 const buildInbound = (text: string, detached = new AbortController().signal): Inbound => ({
   deliveryId: 'd',
-  // The server must ignore the OS user that the client claims to be.
+  // The server must ignore the name and the OS user that the client claims to be.
   person: { platform: 'console', id: 'alice', displayName: 'alice', groups: [], osUser: 'somebody else' },
   address: CONSOLE_ADDRESS,
   body: { kind: 'line', text },
@@ -102,7 +102,7 @@ test('admits only the owner of the data directory and determines the OS user on 
   expect(statSync(paths.socket).mode & 0o777).toBe(0o600);
   expect(service).toMatchObject({ osUser: 'lockstep', clusters: ['prod'], pid: process.pid });
   await service.backend.handle(buildInbound('status'));
-  expect(received[0]).toMatchObject({ person: { id: 'alice', osUser: 'lockstep' }, body: { text: 'status' } });
+  expect(received[0]).toMatchObject({ person: { id: 'dana', osUser: 'lockstep' }, body: { text: 'status' } });
   expect(readdirSync(paths.directory)).toEqual(['socket']);
 });
 
@@ -174,7 +174,7 @@ test.each([
     'an event type that the console does not support',
     '{"kind":"here"}\n{"kind":"typed","ask":1,"name":"a","body":{"kind":"note"}}\n',
   ],
-  ['an invalid sudo user', '{"kind":"here","sudoUser":"a) b"}\n'],
+  ['an invalid login', '{"kind":"here","login":"a) b"}\n'],
   ['a second handshake', '{"kind":"here"}\n{"kind":"here"}\n'],
   ['an oversized line without a newline', 'x'.repeat(600_000)],
 ])('closes only the offending connection when it receives %s', async (_what, payload) => {

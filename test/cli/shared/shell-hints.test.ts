@@ -30,12 +30,6 @@ test('a command of the command line repeats the paths that the user passed', () 
   expect(render(nextCommand('explain prod'))).toMatch(/lockstep explain prod --data '\/my data'$/);
 });
 
-test('a name is repeated only for the commands that it may run', () => {
-  const paths = { ...PATHS, hasService: true, as: 'bob', deniedCommands: ['restart'] };
-  expect(formatShellHint('restart prod m1', paths)).not.toContain('--as');
-  expect(formatShellHint('approve r4k2x9a', paths)).toContain('--as bob');
-});
-
 test('a console command comes with the command that opens the console on the real clusters', () => {
   const text = render(nextCommand('approve r4k2x9a'));
   expect(text).toContain('approve r4k2x9a (in the console)');

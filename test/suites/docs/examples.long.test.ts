@@ -11,6 +11,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { ensureSimulator, stopSimulator } from '../../../src/simulator/ensure.ts';
 import { launch, parseOutputLines } from '../../support/e2e/cli.ts';
+import { allowOwnApproval } from '../../support/system/login.ts';
 import { makeTemporaryDirectory } from '../../support/system/temporary-directory.ts';
 import { PAGES, ROOT } from './pages.ts';
 
@@ -40,7 +41,7 @@ describe.skipIf(process.platform !== 'linux')('documented commands', () => {
       scenario: 'downgraded-all',
       command,
     });
-    const text = readFileSync(simulator.config, 'utf8');
+    const text = allowOwnApproval(readFileSync(simulator.config, 'utf8'));
     const knownHosts = /knownHosts: "(.*)"/.exec(text)[1];
     // Point to a new known_hosts file, so that no member is trusted yet.
     writeFileSync(
@@ -76,13 +77,15 @@ describe.skipIf(process.platform !== 'linux')('documented commands', () => {
     const chatBlocks = blocks.filter((block) => block.language === 'lxd');
     // Clean up after each block, so that the next block does not find an open run or incident.
     const lines = chatBlocks.flatMap(({ text }) => [
-      ...text.replaceAll('rehearsal', 'prod').split('\n'),
-      '/as alice',
+      ...text
+        .replaceAll('rehearsal', 'prod')
+        .split('\n')
+        .filter((line) => !line.startsWith('/as ')),
       'abort',
       'incident resolve',
     ]);
     const data = join(home, '.local/state/lockstep');
-    const console = ['console', '--json', '--as', 'alice', '--config', config, '--data', data];
+    const console = ['console', '--json', '--config', config, '--data', data];
     const result = await launch(console, `${lines.join('\n')}\n`).ended;
     expect(result.code, result.stderr).toBe(0);
     const answers = parseOutputLines(result).flatMap(({ data: payload }) => (payload === null ? [] : [payload]));

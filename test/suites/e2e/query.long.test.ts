@@ -72,7 +72,7 @@ describe.skipIf(process.platform !== 'linux')('with several clusters', () => {
     const [, doctor] = /Next: (.*)/.exec((await shell(`lockstep status odd ${ALL} --data hints`)).stdout) ?? [];
     expect(await shell(doctor)).toMatchObject({ code: 1, stdout: expect.stringMatching(/checks failed[^]*sudo/) });
     const [, console, line] = /Next: (.*), then type: (.*)/.exec(stdout) ?? [];
-    const planned = await shell(`echo '${line}' | ${console} --as alice --json`);
+    const planned = await shell(`echo '${line}' | ${console} --json`);
     expect(planned.stdout).toContain('"kind":"plan"');
 
     const listed = await query(`runs down ${ALL} --data hints`);
@@ -238,8 +238,8 @@ describe.skipIf(process.platform !== 'linux')('without a chat token', () => {
     const service = startService(paths.split(' '), {});
     const { socket } = getConsoleSocketPaths(join(home, 'broken'));
     await expect.poll(() => existsSync(socket), { timeout: 120_000 }).toBe(true);
-    await shell(`echo 'recover broken' | lockstep console ${paths} --as alice`);
-    const approved = await shell(`echo approve | lockstep console ${paths} --as bob`);
+    await shell(`echo 'recover broken' | lockstep console ${paths}`);
+    const approved = await shell(`echo approve | lockstep console ${paths}`);
     expect(approved).toMatchObject({ code: 0, stderr: expect.stringContaining(`(PID ${service.pid})`) });
     expect(await query(`runs ${paths}`)).toMatchObject({ results: [{ runs: [{ state: 'succeeded' }] }] });
     expect(await query(`status ${paths}`)).toMatchObject({ code: 0 });
@@ -249,9 +249,9 @@ describe.skipIf(process.platform !== 'linux')('without a chat token', () => {
     await addCluster('later', 'downgraded-all');
     writeConfig('later.yaml', ['later']);
     const console = 'lockstep console --config later.yaml --data later';
-    const planned = await shell(`echo 'recover later --at 2h' | ${console} --as alice`);
+    const planned = await shell(`echo 'recover later --at 2h' | ${console}`);
     expect(planned.stderr).not.toContain('warning');
-    const approved = await shell(`echo approve | ${console} --as bob`);
+    const approved = await shell(`echo approve | ${console}`);
     expect(approved.code).toBe(0);
     expect(approved.stderr).toMatch(/warning: Run r\w+ on later is scheduled for .*\n.*lockstep start --config/);
   });

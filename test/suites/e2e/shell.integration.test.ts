@@ -1,27 +1,40 @@
 /** Runs the shell commands that go through the service, as separate processes of the built CLI. */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
-import { userInfo } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { parseOutputLines, run, runWith } from '../../support/e2e/cli.ts';
 import { openSimulatedConsole, startService } from '../../support/e2e/simulated-console.ts';
 
+/** With a copy of its configuration in another directory, the simulator passes for a real cluster. */
+async function openAsRealCluster() {
+  const simulated = await openSimulatedConsole('restricted', 'healthy');
+  const config = join(simulated.dataDir, 'clusters.yaml');
+  const text = readFileSync(simulated.config, 'utf8').replace('[console:bob]', '[console:no-such-login, "*"]');
+  writeFileSync(config, text, { mode: 0o600 });
+  return { ...simulated, config };
+}
+
 describe.skipIf(process.platform !== 'linux')('commands at the shell', () => {
-  test('the console takes its default name from SUDO_USER, with or without a service', async () => {
-    const cluster = await openSimulatedConsole('restricted', 'healthy');
-    const osUser = userInfo().username;
-    const args = ['console', '--json', '--config', cluster.config, '--data', cluster.dataDir];
-    const recordedAs = async (SUDO_USER: string) => {
-      const result = await runWith({ SUDO_USER }, args, 'watch off rehearsal', 'watch list');
-      return JSON.stringify(parseOutputLines(result)).match(/console:[\w.-]+ \(OS user[^)]*\)/)?.[0];
-    };
-    expect(await recordedAs('alice')).toBe(`console:alice (OS user ${osUser}, sudo by alice)`);
-    await startService(cluster);
-    expect(await recordedAs('alice')).toBe(`console:alice (OS user ${osUser}, sudo by alice)`);
-    expect(await recordedAs('dana@example.com')).toBe(
-      `console:${osUser} (OS user ${osUser}, sudo by dana@example.com)`,
-    );
-    expect(await recordedAs('alice)\n<!here>')).toBe(`console:${osUser} (OS user ${osUser})`);
+  test.each(['the console', 'a service'])('outside the simulator, %s takes no name but the login', async (host) => {
+    const cluster = await openAsRealCluster();
+    if (host === 'a service') await startService(cluster);
+    const args = ['console', '--json', '--config', cluster.config, '--data', cluster.dataDir, '--as', 'alice'];
+    const result = await run(args, 'whoami', 'unhold rehearsal', '/as bob', 'approve');
+    const data = parseOutputLines(result).map((line) => line.data);
+    const { name } = data.find((one) => one?.kind === 'whoami');
+    expect(result.stderr).toMatch(new RegExp(`--as alice is ignored.* You are ${name}, your login`));
+    expect(data).toContainEqual(expect.objectContaining({ kind: 'problem', code: 'bad-argument' }));
+    expect(data.find((one) => one?.kind === 'refusal')).toMatchObject({ reasons: [{ code: 'own-approval' }] });
+  });
+
+  test('a script that approves with --as is refused, and the service has said why at its start', async () => {
+    const cluster = await openAsRealCluster();
+    const service = await startService(cluster);
+    expect((await run(['unhold', 'rehearsal', '--data', cluster.dataDir, '--as', 'alice'])).code).toBe(0);
+    const approval = await run(['approve', '--data', cluster.dataDir, '--as', 'bob', '--json']);
+    expect([approval.code, JSON.parse(approval.stdout).results[0].reasons[0].code]).toEqual([1, 'own-approval']);
+    service.child.kill('SIGTERM');
+    expect((await service.ended).stderr).toMatch(/This host has no login for .*console:no-such-login/);
   });
 
   test('the console uses the service that LOCKSTEP_DATA names, and never the simulator in its place', async () => {

@@ -5,11 +5,10 @@
  * @covers src/cli/query/service-prober.ts src/cli/service/service.ts
  */
 import { spawnSync } from 'node:child_process';
-import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
-import { userInfo } from 'node:os';
+import { appendFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { CLI } from '../../support/runner/build.ts';
-import { launch, run, runWith, type RunningProcess } from '../../support/e2e/cli.ts';
+import { launch, run, type RunningProcess } from '../../support/e2e/cli.ts';
 import { openSimulatedConsole, startService } from '../../support/e2e/simulated-console.ts';
 
 /** Returns the arguments of the first command that the output suggests for this subcommand. */
@@ -57,17 +56,6 @@ describe.skipIf(process.platform !== 'linux')('commands at the shell', () => {
     expect([again.code, JSON.parse(again.stdout).results[0].reasons[0].code]).toEqual([0, 'nothing-to-do']);
   });
 
-  test("a result does not suggest a request under an approver's name", { timeout: 300_000 }, async () => {
-    const cluster = await openSimulatedConsole('restricted', 'majority-dead');
-    await startService(cluster);
-    const as = (person: string, line: string) => run([...line.split(' '), '--as', person, '--data', cluster.dataDir]);
-    await as('alice', 'recover-quorum rehearsal m2 m3');
-    const approved = await as('bob', 'approve --confirm-dead m2,m3 --wait');
-    expect(approved.code, approved.stdout).toBe(0);
-    expect(approved.stdout).toMatch(/remove rehearsal m2/);
-    expect(approved.stdout).not.toMatch(/--as\s+bob/);
-  });
-
   test('the exit code of --wait is the outcome', { timeout: 300_000 }, async () => {
     const cluster = await openSimulatedConsole('restricted', 'evacuation-fails');
     const service = await startService(cluster);
@@ -108,69 +96,6 @@ describe.skipIf(process.platform !== 'linux')('commands at the shell', () => {
     await startService(cluster);
     const answer = await run(['watch', 'accept', 'rehearsal', '--as', 'alice', '--data', cluster.dataDir]);
     expect(answer).toMatchObject({ code: 2, stderr: expect.stringContaining('daemon-down:m3') });
-  });
-
-  test('under sudo, the requester does not become a second person', { timeout: 120_000 }, async () => {
-    const cluster = await openSimulatedConsole('restricted', 'healthy');
-    const osUser = userInfo().username;
-    const approvers = `[console:alice, console:bob, console:${osUser}]`;
-    writeFileSync(cluster.config, readFileSync(cluster.config, 'utf8').replace('[console:bob]', approvers));
-    await startService(cluster);
-    const sudo = (user: string, line: string) =>
-      runWith({ SUDO_USER: user, LOCKSTEP_DATA: cluster.dataDir }, line.split(' '));
-    const ask = async (user: string, line: string) =>
-      JSON.parse((await sudo(user, `${line} --json`)).stdout).results[0];
-
-    // `dsmith` has no role, so the default name is the OS user.
-    const approve = findSuggested((await sudo('dsmith', 'unhold rehearsal --as alice')).stdout, 'approve');
-    expect(approve.slice(2)).toEqual(['--as', 'alice']);
-    expect((await ask('dsmith', approve.join(' '))).reasons[0].code).toBe('own-approval');
-    expect((await ask('dsmith', 'approve')).reasons[0].code).toBe('own-approval');
-    expect((await sudo('bob', 'approve --wait')).code).toBe(0);
-    const { stdout } = await run([
-      'timeline',
-      'rehearsal',
-      '--format',
-      'json',
-      '--config',
-      cluster.config,
-      '--data',
-      cluster.dataDir,
-    ]);
-    expect(stdout).toContain(`"console:alice (OS user ${osUser}, sudo by dsmith)"`);
-    expect(stdout).toContain(`"console:bob (OS user ${osUser}, sudo by bob)"`);
-
-    // In a root shell, a second sudo sets SUDO_USER to root.
-    const pasted = findSuggested((await sudo('alice', 'hold rehearsal')).stdout, 'approve');
-    expect((await ask(osUser, pasted.join(' '))).reasons[0].code).toBe('own-approval');
-  });
-
-  test('under sudo, a command falls back to the roles of the OS user', { timeout: 120_000 }, async () => {
-    const cluster = await openSimulatedConsole('restricted', 'healthy');
-    const osUser = userInfo().username;
-    const roles = readFileSync(cluster.config, 'utf8')
-      .replace(/operators: .*/, `operators: [console:${osUser}, console:erin]`)
-      .replace(/approvers: .*/, `approvers: [console:${osUser}, console:dana, console:bob]`);
-    writeFileSync(cluster.config, roles);
-    await startService(cluster);
-    const sudo = (user: string, line: string) =>
-      runWith({ SUDO_USER: user, LOCKSTEP_DATA: cluster.dataDir }, line.split(' '));
-    const readRefusal = async (user: string, line: string) =>
-      JSON.parse((await sudo(user, `${line} --json`)).stdout).results[0].reasons[0].code;
-
-    expect(await readRefusal('dana', 'unhold rehearsal --as dana')).toBe('not-allowed');
-    const requested = await sudo('dana', 'unhold rehearsal');
-    expect(requested.code).toBe(0);
-    expect(requested.stdout).not.toContain('operator');
-    const approve = findSuggested(requested.stdout, 'approve').join(' ');
-    for (const user of ['dana', osUser, 'erin']) expect(await readRefusal(user, approve)).toBe('own-approval');
-    expect((await sudo('bob', 'approve --wait')).code).toBe(0);
-
-    expect((await sudo('erin', 'hold rehearsal')).code).toBe(0);
-    expect(await readRefusal('erin', 'approve')).toBe('own-approval');
-    const denied = await sudo('dana', 'approve --break-glass urgent');
-    expect(denied.code).toBe(1);
-    expect(denied.stdout).toBe((await sudo('dana', 'approve --break-glass urgent --as dana')).stdout);
   });
 
   test.each([

@@ -75,7 +75,15 @@ async function openConsole(cleanup: Cleanup, cluster: ClusterConfig): Promise<Fr
   const lockstep = opened.value;
   cleanup.push(() => lockstep.stop());
   const { ids } = lockstep.deps;
-  const session = createSession({ backend: lockstep, chat, ids, name: 'ada', osUser: 'tester', waitsForRuns: true });
+  const session = createSession({
+    backend: lockstep,
+    chat,
+    ids,
+    login: 'ada',
+    osUser: 'ada',
+    isSimulated: true,
+    waitsForRuns: true,
+  });
   const type = async (person: Person, line: string): Promise<void> => {
     for (const input of [`/as ${person}`, line]) await session.line(input, new AbortController().signal);
   };

@@ -13,6 +13,7 @@ import { setUpAccess } from '../../support/lab/access.ts';
 import { cleanUpTest, newDirectory } from '../../support/lab/cluster.ts';
 import { LAB_PACKAGINGS } from '../../support/lab/packagings.ts';
 import { CLI } from '../../support/runner/build.ts';
+import { asLogin } from '../../support/system/login.ts';
 import { COLD_BUILD_MS, type Lab, preparePackaging, startLab } from '../../tools/lab/lab.ts';
 import { Session } from '../qualification/commands/session.ts';
 
@@ -45,8 +46,11 @@ describe.each(['snap', 'incus'] as const)('%s', (packaging) => {
 
   /** Returns a function that types a line, and resolves to the data of its answer. */
   function openConsole(config: string) {
-    const args = [CLI, 'console', '--json', '--config', config, '--data', newDirectory(), '--as', 'alice'];
-    const child = spawn(process.execPath, args, { stdio: ['pipe', 'pipe', 'inherit'] });
+    const args = [CLI, 'console', '--json', '--config', config, '--data', newDirectory()];
+    const child = spawn(process.execPath, args, {
+      stdio: ['pipe', 'pipe', 'inherit'],
+      env: { ...process.env, ...asLogin('alice') },
+    });
     onTestFinished(() => void child.stdin.end());
     const answers = [];
     createInterface({ input: child.stdout }).on('line', (line) => answers.push(JSON.parse(line).data));

@@ -15,6 +15,7 @@ import { LINE_SCHEMA } from '../../../src/json/documents.ts';
 import { READERS } from '../../report/readers.ts';
 import { type Lab, startLab } from '../../tools/lab/lab.ts';
 import { CLI } from '../../support/runner/build.ts';
+import { asLogin } from '../../support/system/login.ts';
 import { newDirectory, cleanUpTest, writeConfig } from '../../support/lab/cluster.ts';
 import type { Data, DataOf } from '../../support/lab/console.ts';
 
@@ -44,8 +45,11 @@ afterAll(async () => {
 /** Starts a console with standard input left open. It monitors the cluster until its input is closed. */
 function open(config: string): ChildProcess {
   data = newDirectory();
-  const args = [CLI, 'console', '--json', '--config', config, '--data', data, '--as', 'alice'];
-  const started = spawn(process.execPath, args, { stdio: ['pipe', 'pipe', 'inherit'] });
+  const args = [CLI, 'console', '--json', '--config', config, '--data', data];
+  const started = spawn(process.execPath, args, {
+    stdio: ['pipe', 'pipe', 'inherit'],
+    env: { ...process.env, ...asLogin('alice') },
+  });
   createInterface({ input: started.stdout }).on('line', (text) => {
     const line = LINE_SCHEMA.parse(JSON.parse(text));
     posts.push(JSON.stringify(line.message));

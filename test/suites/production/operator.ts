@@ -1,11 +1,13 @@
 /** A console that stays open, so that it monitors the cluster, and two people who act on what it shows. */
-import { spawn } from 'node:child_process';
+import { type ChildProcessByStdio, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { appendFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
+import type { Readable, Writable } from 'node:stream';
 import { expect } from 'vitest';
 import { LINE_SCHEMA } from '../../../src/json/documents.ts';
 import { CLI } from '../../support/runner/build.ts';
+import { asLogin } from '../../support/system/login.ts';
 import type { Data, DataOf } from '../../support/lab/console.ts';
 
 export interface Answer<K extends Data['kind']> {
@@ -19,15 +21,21 @@ const IN_PROGRESS: readonly string[] = ['drafted', 'awaiting-approval', 'approve
 export class Operator {
   /** The text of each message that is not a card with data, such as those in an incident's thread. */
   readonly posts: string[] = [];
-  readonly #child;
+  readonly #args: readonly string[];
   readonly #answers: Answer<Data['kind']>[] = [];
-  readonly #closed: Promise<unknown>;
+  #child!: ChildProcessByStdio<Writable, Readable, null>;
+  #closed!: Promise<unknown>;
   #notify = (): void => undefined;
 
-  /** LOCKSTEP_LAB_TRANSCRIPT names a file that receives every line that the console prints. */
   constructor(config: string, data: string) {
-    const args = [CLI, 'console', '--json', '--config', config, '--data', data, '--as', 'alice'];
-    this.#child = spawn(process.execPath, args, { stdio: ['pipe', 'pipe', 'inherit'] });
+    this.#args = [CLI, 'console', '--json', '--config', config, '--data', data];
+    this.#open('alice');
+  }
+
+  /** LOCKSTEP_LAB_TRANSCRIPT names a file that receives every line that the console prints. */
+  #open(login: string): void {
+    const env = { ...process.env, ...asLogin(login) };
+    this.#child = spawn(process.execPath, this.#args, { stdio: ['pipe', 'pipe', 'inherit'], env });
     this.#closed = once(this.#child, 'close');
     const transcript = process.env['LOCKSTEP_LAB_TRANSCRIPT'];
     createInterface({ input: this.#child.stdout }).on('line', (text) => {
@@ -63,19 +71,33 @@ export class Operator {
     const approval = new RegExp(`approve ${run}[\\w ,-]*`).exec(card)?.[0].replace('NAMES', dead) ?? 'approve';
     const hasStopped = (data: Data): boolean =>
       data.kind === 'run' ? data.run === run && !IN_PROGRESS.includes(data.state) : data.kind === 'problem';
-    const end = await this.#send(`/as bob\n${approval}\n/as alice`, hasStopped);
+    const end = await this.#sendAsApprover(approval, hasStopped);
     expect(end.data, end.card).toMatchObject({ state: 'succeeded' });
     return end as Answer<'run'>;
   }
 
   /** Returns once the run waits for its start time. */
   async approveScheduled({ data: { run } }: Answer<'plan'>): Promise<void> {
-    await this.#send(`/as bob\napprove ${run}\n/as alice`, (data) => data.kind === 'run' && data.state === 'approved');
+    await this.#sendAsApprover(`approve ${run}`, (data) => data.kind === 'run' && data.state === 'approved');
   }
 
   async close(): Promise<void> {
     this.#child.kill('SIGKILL');
     await this.#closed;
+  }
+
+  /** One console holds the data directory, so the two logins take turns. */
+  async #sendAsApprover(text: string, isAwaited: (data: Data) => boolean): Promise<Answer<Data['kind']>> {
+    await this.#reopen('bob');
+    const answer = await this.#send(text, isAwaited);
+    await this.#reopen('alice');
+    return answer;
+  }
+
+  async #reopen(login: string): Promise<void> {
+    this.#child.stdin.end();
+    await this.#closed;
+    this.#open(login);
   }
 
   #send(text: string, isAwaited: (data: Data) => boolean): Promise<Answer<Data['kind']>> {

@@ -10,6 +10,7 @@ import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { DATA_SCHEMA } from '../../../src/json/data.ts';
 import { CLI } from '../../support/runner/build.ts';
+import { asLogin } from '../../support/system/login.ts';
 import { type Lab, startLab } from '../../tools/lab/lab.ts';
 import { allDaemonsReady, isDaemonReady, journalContains, waitUntilSettled } from '../../tools/lab/state.ts';
 import { setUpAccess } from '../../support/lab/access.ts';
@@ -50,7 +51,7 @@ function expectNoSecret(text: string): void {
 }
 
 function lockstep(args: readonly string[], input = '') {
-  const env = { ...process.env, LOCKSTEP_LOG_LEVEL: 'debug' };
+  const env = { ...process.env, ...asLogin('alice'), LOCKSTEP_LOG_LEVEL: 'debug' };
   const result = spawnSync(process.execPath, [CLI, ...args], { env, input, encoding: 'utf8', maxBuffer: 2 ** 26 });
   expectNoSecret(result.stdout + result.stderr);
   return result;
@@ -179,10 +180,7 @@ test('with LXD stopped everywhere, the commands answer, start nothing and store 
 
   const data = newDirectory();
   const commands = ['incident open lab LXD is down', 'logs m1', 'instances', 'explain', 'timeline lab --format json'];
-  const { stdout } = lockstep(
-    ['console', '--config', config, '--data', data, '--as', 'alice'],
-    `${commands.join('\n')}\n`,
-  );
+  const { stdout } = lockstep(['console', '--config', config, '--data', data], `${commands.join('\n')}\n`);
   expect(stdout).toContain('=> LXD exited cleanly');
   for (const entry of readdirSync(data, { recursive: true, withFileTypes: true })) {
     if (entry.isFile()) expectNoSecret(readFileSync(join(entry.parentPath, entry.name), 'latin1'));

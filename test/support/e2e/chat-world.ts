@@ -41,6 +41,7 @@ export function loadChatClusters(
   ];
   return loaded.value.clusters.map((cluster) => ({
     ...cluster,
+    people: [identities('ada'), identities('ben')],
     roles: { viewers: ['*'], operators: identities('ada'), approvers: [...identities('ada'), ...identities('ben')] },
     channels: {
       slack: platforms.slack ? SLACK.channel : null,

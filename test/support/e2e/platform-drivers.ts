@@ -179,7 +179,15 @@ export async function startConsoleDriver(cleanup: Cleanup, configPath: string): 
   const lockstep = opened.value;
   cleanup.push(() => lockstep.stop());
   const { ids } = lockstep.deps;
-  const session = createSession({ backend: lockstep, chat, ids, name: 'ada', osUser: 'tester', waitsForRuns: true });
+  const session = createSession({
+    backend: lockstep,
+    chat,
+    ids,
+    login: 'ada',
+    osUser: 'ada',
+    isSimulated: true,
+    waitsForRuns: true,
+  });
   const { signal } = new AbortController();
   const runAs = async (person: Person, line: string): Promise<void> => {
     await session.line(`/as ${person}`, signal);

@@ -6,6 +6,7 @@ import { afterAll, beforeAll, expect } from 'vitest';
 import { DOCUMENT_SCHEMA, type JsonDocument } from '../../../src/json/documents.ts';
 import { runSimulator, type Simulator } from '../../../src/simulator/run.ts';
 import { CLI } from '../runner/build.ts';
+import { allowOwnApproval } from '../system/login.ts';
 import { makeTemporaryDirectory } from '../system/temporary-directory.ts';
 import type { ProcessResult } from './cli.ts';
 import { restoreDefaultSshTimeout } from './ssh-timeout.ts';
@@ -45,7 +46,8 @@ export function useQueryShell() {
     const simulator = await runSimulator({ scenario, dir: join(folder.path, name), idleMs: 0 });
     simulators.push(simulator);
     restoreDefaultSshTimeout(simulator.config);
-    clusters.set(name, readFileSync(simulator.config, 'utf8').split('  rehearsal:\n')[1] ?? '');
+    const text = allowOwnApproval(readFileSync(simulator.config, 'utf8'));
+    clusters.set(name, text.split('  rehearsal:\n')[1] ?? '');
   }
 
   beforeAll(async () => {

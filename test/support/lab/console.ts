@@ -14,6 +14,7 @@ import { LINE_SCHEMA } from '../../../src/json/documents.ts';
 import { PROGRAMS } from '../../tools/matrix/build.ts';
 import type { HoldPoint } from '../../tools/matrix/child.ts';
 import { CLI } from '../runner/build.ts';
+import { asLogin } from '../system/login.ts';
 
 type Line = z.infer<typeof LINE_SCHEMA>;
 export type Data = z.infer<typeof DATA_SCHEMA>;
@@ -22,8 +23,12 @@ export type DataOf<K extends Data['kind']> = Extract<Data, { kind: K }>;
 export interface ConsoleOptions {
   readonly config: string;
   readonly data: string;
+  /** The login. */
   readonly as: string;
-  /** Commands for standard input. With an empty list, the console only recovers interrupted runs and exits. */
+  /**
+   * Commands for standard input. With an empty list, the console only recovers interrupted runs and exits. At
+   * `/as NAME`, the console exits, and that login opens another.
+   */
   readonly commands: readonly string[];
 }
 
@@ -51,8 +56,26 @@ const DESCRIBED_MESSAGES = 5;
 const LONGEST_STEP_MS = 3_600_000;
 
 /** Runs the console until it exits. */
-export function runConsole(options: ConsoleOptions): Promise<ConsoleResult> {
-  return startConsole(options).ended;
+export async function runConsole(options: ConsoleOptions): Promise<ConsoleResult> {
+  return (await startLastConsole(options)).ended;
+}
+
+/** Runs the console of each login in turn. The result of the last one includes the output of all. */
+async function startLastConsole(options: ConsoleOptions, program?: readonly string[]): Promise<RunningConsole> {
+  const { commands } = options;
+  const at = commands.findIndex((command) => command.startsWith('/as '));
+  if (at === -1) return startConsole(options, program);
+  const next = { ...options, as: commands[at]?.slice('/as '.length) ?? '', commands: commands.slice(at + 1) };
+  if (at === 0) return startLastConsole(next, program);
+  const first = await startConsole({ ...options, commands: commands.slice(0, at) }).ended;
+  const { child, ended } = await startLastConsole(next, program);
+  const joined = ended.then(({ code, lines, stderr }) => ({
+    code: first.code === 0 ? code : first.code,
+    lines: [...first.lines, ...lines],
+    stderr: first.stderr + stderr,
+  }));
+  joined.catch(() => undefined);
+  return { child, ended: joined };
 }
 
 /**
@@ -60,7 +83,7 @@ export function runConsole(options: ConsoleOptions): Promise<ConsoleResult> {
  * hits the run at the same point on every machine. Rejects if the process exits first.
  */
 export async function holdConsole(options: ConsoleOptions, point: HoldPoint): Promise<HeldConsole> {
-  const running = startConsole(options, [PROGRAMS.child, 'hold', JSON.stringify(point)]);
+  const running = await startLastConsole(options, [PROGRAMS.child, 'hold', JSON.stringify(point)]);
   const { child, ended } = running;
   const reached = async (wanted: HoldPoint): Promise<void> => {
     const end = await Promise.race([once(child, 'message').then(() => null), ended]);
@@ -119,7 +142,8 @@ function startConsole(
 ): RunningConsole {
   const args = [...program, '--json', '--config', config, '--data', data, '--as', as];
   const stdio: StdioOptions = ['pipe', 'pipe', 'pipe', program[0] === CLI ? 'ignore' : 'ipc'];
-  const child = spawn(process.execPath, args, { stdio }) as ChildProcessWithoutNullStreams;
+  const env = { ...process.env, ...asLogin(as) };
+  const child = spawn(process.execPath, args, { stdio, env }) as ChildProcessWithoutNullStreams;
   RUNNING.add(child);
   const lines: Line[] = [];
   let stderr = '';

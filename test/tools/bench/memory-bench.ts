@@ -28,7 +28,7 @@ function writeClusters(farm: Farm, members: number): string {
 function startConsole(farm: Farm, config: string, name: string): ChildProcess {
   const data = join(farm.world.directory, `data-${name}`);
   mkdirSync(data, { mode: 0o700 });
-  return spawn(process.execPath, [CLI, 'console', '--json', '--as', 'bench', '--config', config, '--data', data], {
+  return spawn(process.execPath, [CLI, 'console', '--json', '--config', config, '--data', data], {
     stdio: ['pipe', 'pipe', 'inherit'],
   });
 }

@@ -2,7 +2,10 @@
  * `npm run lab COMMAND` manages a real LXD cluster by hand. This file parses the commands and prints their output; the
  * logic is in lab.ts and scenarios.ts.
  */
+import { spawnSync } from 'node:child_process';
 import { setTimeout as pause } from 'node:timers/promises';
+import { CLI } from '../../support/runner/build.ts';
+import { asLogin } from '../../support/system/login.ts';
 import { attachLab, fetchPair, Lab } from './lab.ts';
 import { isScenarioName, SCENARIO_NAMES } from './scenarios.ts';
 import { getDefaultKind, getDefaultSlot, type LabPackaging, type MemberKind } from './shell.ts';
@@ -19,6 +22,7 @@ const HELP = `Run a real LXD cluster on this machine to try Lockstep. Requires r
   npm run lab scenario NAME          reset the cluster and apply a scenario (omit NAME to list them)
   npm run lab reset                  restore every member to its state after "up"
   npm run lab show                   show the state of each member
+  npm run lab console LOGIN          open Lockstep's console as alice (operator), bob (approver) or carol (break-glass)
   npm run lab sh MEMBER TEXT         run a shell command on a member as root
   npm run lab rev MEMBER|all REV     run snap refresh to a revision (omit REV to list them)
   npm run lab power-cycle MEMBER     power a member off and on
@@ -64,6 +68,7 @@ const COMMANDS: Readonly<Record<string, Command>> = {
   },
   scenario,
   show,
+  console: openConsole,
   sh: shell,
   rev: revision,
   'power-cycle': (args) => onMember(args, (lab, member) => lab.powerCycle(member), 'was power-cycled'),
@@ -115,7 +120,7 @@ async function up([count = '3']: readonly string[], kind: MemberKind, packaging?
 
   configuration for Lockstep: ${lab.configPath}
   npm run lab ${FIRST_COMMANDS[kind]}
-  npm run console -- --config ${lab.configPath} --data ${lab.place.dir}/data --as alice
+  npm run lab console alice
   npm run lab down`;
 }
 
@@ -143,6 +148,14 @@ async function show(): Promise<string> {
     return `== ${member.name}\n${stdout}${stderr.startsWith('lab:') ? stderr : ''}`;
   });
   return (await Promise.all(outputs)).join('\n').trimEnd();
+}
+
+async function openConsole([login = 'alice']: readonly string[]): Promise<string> {
+  const { configPath, place } = attach();
+  const args = [CLI, 'console', '--config', configPath, '--data', `${place.dir}/data`];
+  const env = { ...process.env, ...asLogin(login) };
+  process.exitCode = spawnSync(process.execPath, args, { stdio: 'inherit', env }).status ?? 1;
+  return '';
 }
 
 async function shell([name, ...text]: readonly string[]): Promise<string> {

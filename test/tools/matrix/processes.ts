@@ -7,6 +7,7 @@ import type { RunId } from '../../../src/domain/common/ids.ts';
 import { launch, type ProcessResult, type RunningProcess } from '../../support/e2e/cli.ts';
 import { isManualOverride } from './buttons.ts';
 import { PROGRAMS } from './build.ts';
+import { asLogin } from '../../support/system/login.ts';
 import type { Kill } from './cases.ts';
 import type { MatrixBackend } from './backend.ts';
 
@@ -17,8 +18,15 @@ const PER_STEP: ReadonlySet<string> = new Set(['before-intent', 'after-intent', 
 /** Matches a run card, which shows that the run has started or is being recovered. */
 const RUN_IN_PROGRESS = /"state":"(?:approved|running)"/;
 
-function args({ home, options }: MatrixBackend, person: string): readonly string[] {
-  return ['--json', ...options, '--data', home, '--as', person];
+/** The simulator takes the person from `--as`, and the lab from the login. */
+function launchAs(
+  { home, options }: MatrixBackend,
+  person: string,
+  [command = '', ...words]: readonly string[],
+  input: string,
+): RunningProcess {
+  const args = [command, ...words, '--json', ...options, '--data', home, '--as', person];
+  return launch(args, input, command === 'console' ? undefined : [PROGRAMS.child], asLogin(person));
 }
 
 /** Runs the built CLI until it exits. */
@@ -27,7 +35,7 @@ export function runCommandsAs(
   person: string,
   ...lines: readonly string[]
 ): Promise<ProcessResult> {
-  return waitForExit(launch(['console', ...args(backend, person)], lines.map((line) => `${line}\n`).join('')));
+  return waitForExit(launchAs(backend, person, ['console'], lines.map((line) => `${line}\n`).join('')));
 }
 
 /**
@@ -37,7 +45,7 @@ export function runCommandsAs(
 export function clickRunButton(backend: MatrixBackend, run: RunId, label: string): Promise<ProcessResult> {
   // The requester (alice) may not mark a step as done, so the approver (bob) does.
   const user = isManualOverride(label) ? 'bob' : 'alice';
-  return waitForExit(launch(['press', run, label, ...args(backend, user)], '', [PROGRAMS.child]));
+  return waitForExit(launchAs(backend, user, ['press', run, label], ''));
 }
 
 /** Runs Lockstep and kills it as specified. Returns false if it exited before the kill. */
@@ -58,12 +66,12 @@ async function killAtFailpoint(
   failpoint: string,
   when: number | string,
 ): Promise<boolean> {
-  const running = launch(['die', failpoint, String(when), ...args(backend, 'bob')], input, [PROGRAMS.child]);
+  const running = launchAs(backend, 'bob', ['die', failpoint, String(when)], input);
   return (await waitForExit(running)).code === null;
 }
 
 async function killAfterDelay(backend: MatrixBackend, input: string, afterMs: number): Promise<boolean> {
-  const running = launch(['console', ...args(backend, 'bob')], input);
+  const running = launchAs(backend, 'bob', ['console'], input);
   // The process may exit without printing a card, in which case the kill has no effect.
   await running.printed(RUN_IN_PROGRESS).catch(() => undefined);
   await Promise.race([sleep(afterMs, undefined, { ref: false }), running.ended]);

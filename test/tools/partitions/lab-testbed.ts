@@ -10,6 +10,7 @@ import { promisify } from 'node:util';
 import type { Packaging } from '../../../src/domain/observation/packaging.ts';
 import { readMemberPids } from '../../support/lab/cluster.ts';
 import { startService } from '../bench/status-bench.ts';
+import { asLogin } from '../../support/system/login.ts';
 import type { Lab } from '../lab/lab.ts';
 import { changesDone } from '../lab/state.ts';
 import type { CutKind, CutLink, MemberFault, MemberFaultKind } from './story.ts';
@@ -218,9 +219,10 @@ async function startLockstep(lab: Lab, cli: string): Promise<Pick<LabTestbed, 'a
   const closed = once(service, 'close');
   return {
     async ask(person, line, kind) {
-      const args = [cli, 'console', '--json', '--config', 'clusters.yaml', '--data', 'data', '--as', person];
+      const args = [cli, 'console', '--json', '--config', 'clusters.yaml', '--data', 'data'];
       const child = spawn(process.execPath, args, {
         cwd: directory,
+        env: { ...process.env, ...asLogin(person) },
         stdio: ['pipe', 'pipe', 'inherit'],
         timeout: ANSWER_TIMEOUT_MS,
       });

@@ -1,0 +1,44 @@
+/** Finds the roles that cannot be used as they are written, for the service to report at its start. */
+import { isKnownLogin } from '../../config/login.ts';
+import type { Config } from '../../config/load.ts';
+import type { ConfigProblem } from '../../config/problem.ts';
+import { isIndividual } from '../../config/values.ts';
+import { getPlatform } from '../../domain/common/person.ts';
+import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
+import { findMissingLink } from '../../domain/policy/identity.ts';
+import type { Hint } from '../../messages/hint.ts';
+import { IDENTITY_WARNINGS } from '../../messages/people.ts';
+
+export function listIdentityWarnings({ clusters, clustersPath }: Config): readonly ConfigProblem[] {
+  const real = clusters.filter(({ isSimulated }) => isSimulated !== true);
+  const warn = (where: string, hint: Hint): ConfigProblem => ({
+    severity: 'warning',
+    file: clustersPath ?? '',
+    line: null,
+    where,
+    ...hint,
+  });
+  const unknown = listLogins(real).filter((principal) => !isKnownLogin(principal.slice('console:'.length)));
+  const unlinked = [...new Set(real.flatMap(listUnlinkedOperators))];
+  return [
+    ...(unknown.length === 0 ? [] : [warn('roles', IDENTITY_WARNINGS.unknownLogins(unknown))]),
+    ...(unlinked.length === 0 ? [] : [warn('people', IDENTITY_WARNINGS.unlinked(unlinked))]),
+  ];
+}
+
+function listLogins(clusters: readonly ClusterConfig[]): readonly string[] {
+  const principals = clusters.flatMap(({ roles, approvals }) => [
+    ...roles.operators,
+    ...roles.approvers,
+    ...approvals.breakGlass,
+  ]);
+  return [...new Set(principals)].filter((principal) => getPlatform(principal) === 'console');
+}
+
+/** A group's members are unknown here, so it is reported only if the file lists no one. */
+function listUnlinkedOperators(cluster: ClusterConfig): readonly string[] {
+  if (cluster.approvals.allowRequester) return [];
+  return cluster.roles.operators
+    .filter((operator) => operator !== '*' && (isIndividual(operator) || cluster.people === undefined))
+    .filter((operator) => findMissingLink(cluster, operator, cluster.roles.approvers) !== null);
+}
