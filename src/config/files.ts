@@ -151,6 +151,25 @@ export function listGroupMembers(
   return { group: String(gid), people: people.length > 0 ? people : null };
 }
 
+export interface Owner {
+  readonly uid: number;
+  readonly gid: number;
+}
+
+export interface Account extends Owner {
+  readonly name: string;
+  readonly home: string;
+}
+
+export function readAccounts(): readonly Account[] {
+  return parseAccountTable(readAccountFile('passwd')).map(([name = '', , uid, gid, , home = '']) => ({
+    name,
+    uid: Number(uid),
+    gid: Number(gid),
+    home,
+  }));
+}
+
 function parseAccountTable(text: string): readonly (readonly string[])[] {
   return text.split('\n').map((line) => line.trim().split(':'));
 }

@@ -208,8 +208,9 @@ interface DataDirSources {
   readonly xdg: string | undefined;
 }
 
-export function isDefaultDataDir(path: string): boolean {
-  return path === getDefaultDataDir(process.env['XDG_STATE_HOME'], valueOrDefault(process.env['HOME'], homedir()));
+/** Returns the user's default data directory. */
+export function findOwnDataDir(): string {
+  return getDefaultDataDir(process.env['XDG_STATE_HOME'], valueOrDefault(process.env['HOME'], homedir()));
 }
 
 function resolveDataDir({ options, variables, home, xdg }: DataDirSources, problems: ConfigProblem[]): string {

@@ -28,7 +28,7 @@ const DEFAULT_FILES: Readonly<Record<string, FakeFile>> = {
   '/home/op/.ssh/known_hosts': { text: '', mode: 0o644 },
 };
 
-function createFakeFiles(
+export function createFakeFiles(
   files: Readonly<Record<string, FakeFile>>,
   writers: Readonly<Record<string, Writers>>,
 ): ConfigFiles {

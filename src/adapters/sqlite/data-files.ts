@@ -14,7 +14,7 @@ import {
   readdirSync,
   statSync,
 } from 'node:fs';
-import { lchownSync, lstatSync } from 'node:fs';
+import { existsSync, lchownSync, lstatSync, type Stats } from 'node:fs';
 import { join } from 'node:path';
 
 export interface DataFiles {
@@ -26,6 +26,8 @@ export interface DataFiles {
   readonly lostHead: string;
   /** Directory for timeline archives. */
   readonly archives: string;
+  /** Directory for the files that a console's commands export. */
+  readonly exports: string;
 }
 
 export function getDataFiles(directory: string): DataFiles {
@@ -37,6 +39,7 @@ export function getDataFiles(directory: string): DataFiles {
     head: join(directory, 'timeline-head.json'),
     lostHead: join(directory, 'timeline-head-lost.json'),
     archives: join(directory, 'archive'),
+    exports: join(directory, 'exports'),
   };
 }
 
@@ -73,18 +76,40 @@ export function preparePrivateFile(path: string): void {
   }
 }
 
+/** The other entries that a process may create while it holds the directory. */
+const OTHER_ENTRIES = ['lockstep.db-wal', 'lockstep.db-shm', 'reload.json', 'lockstep-console'];
+const OWN_DESCRIPTORS = '/proc/self/fd';
+
 /**
  * When running as root, transfers the data files to the owner of the directory. Otherwise the service, which runs as
- * its own user, could not open them. SQLite does the same for the files that it creates.
+ * its own user, could not open them. SQLite does the same for the files that it creates. Other entries are left
+ * alone: on a cluster member, `/var/lib/lockstep` also has files that must stay root's.
  */
 export function chownToDirectoryOwner({ directory, ...files }: DataFiles, ...extraPaths: readonly string[]): void {
   if (process.getuid?.() !== 0) return;
-  const { uid, gid } = statSync(directory);
-  for (const path of [...Object.values(files), ...extraPaths]) {
-    const entry = lstatSync(path, { throwIfNoEntry: false });
-    if (entry === undefined || entry.uid === uid) continue;
-    // Skip hard links: the data directory's owner could have planted one to gain ownership of another file.
-    if (entry.isDirectory() || (entry.isFile() && entry.nlink === 1)) lchownSync(path, uid, gid);
+  const owner = statSync(directory, { throwIfNoEntry: false });
+  if (owner === undefined || owner.uid === 0) return;
+  const others = OTHER_ENTRIES.map((name) => join(directory, name));
+  for (const path of [...Object.values(files), ...others, ...extraPaths]) chownEntry(path, owner);
+  for (const folder of [files.archives, files.exports]) chownContents(folder, owner);
+}
+
+function chownEntry(path: string, { uid, gid }: Stats): void {
+  const entry = lstatSync(path, { throwIfNoEntry: false });
+  if (entry === undefined || entry.uid === uid) return;
+  // Skip hard links: the data directory's owner could have planted one to gain ownership of another file.
+  if (entry.isDirectory() || (entry.isFile() && entry.nlink === 1)) lchownSync(path, uid, gid);
+}
+
+/** Goes through a descriptor, because the folder's owner could replace it with a symbolic link at any time. */
+function chownContents(folder: string, owner: Stats): void {
+  if (lstatSync(folder, { throwIfNoEntry: false })?.isDirectory() !== true || !existsSync(OWN_DESCRIPTORS)) return;
+  const descriptor = openSync(folder, constants.O_RDONLY | constants.O_DIRECTORY | constants.O_NOFOLLOW);
+  try {
+    const opened = join(OWN_DESCRIPTORS, String(descriptor));
+    for (const name of readdirSync(opened)) chownEntry(join(opened, name), owner);
+  } finally {
+    closeSync(descriptor);
   }
 }
 

@@ -1,7 +1,7 @@
 /**
  * Allows one process per data directory. The lock is an exclusive transaction on `lock.db` that stays open. The kernel
  * releases it however the process exits, so it can never go stale. `holder.json` identifies the owner and is
- * informational only.
+ * informational only. What root has written under the lock goes to the directory's owner.
  */
 import * as z from 'zod';
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -9,7 +9,7 @@ import { hostname } from 'node:os';
 import type { Problem } from '../../domain/common/problem.ts';
 import { err, ok, type Result } from '../../domain/common/result.ts';
 import { formatDataDirInUse } from '../../messages/storage.ts';
-import { getDataFiles, preparePrivateFile, type DataFiles } from './data-files.ts';
+import { chownToDirectoryOwner, getDataFiles, preparePrivateFile, type DataFiles } from './data-files.ts';
 import { isSqliteError, openDatabase } from './driver.ts';
 
 const OWNER_SCHEMA = z.object({
@@ -41,7 +41,9 @@ const openLocks = new Set<ReturnType<typeof openDatabase>>();
 
 export function acquireDirectoryLock(request: DirectoryLockRequest): Result<DirectoryLock, Problem> {
   const { files } = request;
+  const handOver = (): void => chownToDirectoryOwner(files);
   preparePrivateFile(files.lock);
+  handOver();
   const lock = openDatabase(files.lock, { timeout: request.waitMs });
   try {
     lock.exec('BEGIN EXCLUSIVE');
@@ -53,16 +55,21 @@ export function acquireDirectoryLock(request: DirectoryLockRequest): Result<Dire
   }
   try {
     writeOwnerFile(request);
+    handOver();
   } catch (error) {
     lock.close();
     throw error;
   }
   openLocks.add(lock);
+  // A second Ctrl-C ends the process without a release.
+  process.once('exit', handOver);
   return ok({
     release() {
       openLocks.delete(lock);
+      process.off('exit', handOver);
       rmSync(files.holder, { force: true });
       lock.close();
+      handOver();
     },
   });
 }

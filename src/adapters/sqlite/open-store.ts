@@ -73,6 +73,8 @@ function openLocked(options: OpenStoreOptions, files: DataFiles, lock: Directory
   let connection: Connection | null = null;
   try {
     preparePrivateFile(files.database);
+    // SQLite gives the write-ahead log to the owner of the database.
+    chownToDirectoryOwner(files);
     const opened = openConnection({ files, maxPageCount: options.maxPageCount ?? null });
     if (!opened.ok) {
       lock.release();

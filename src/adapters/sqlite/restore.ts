@@ -63,7 +63,6 @@ export async function restoreDatabase<T>(request: RestoreRequest<T>): Promise<Re
     } finally {
       rmSync(staging.directory, { recursive: true, force: true });
       lock.value.release();
-      chownToDirectoryOwner(files);
     }
   } catch (error) {
     return err(error instanceof StoreError ? error.problem : toStorageProblem(error, dataDir));

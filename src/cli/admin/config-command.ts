@@ -1,7 +1,6 @@
 /** `lockstep config validate`: loads the configuration as the service would, without connecting or creating anything. */
 import { toTerminalSafeJson } from '../../adapters/console/json-lines.ts';
 import { toVisibleLine } from '../../chat/visible.ts';
-import { loadConfig } from '../../config/load.ts';
 import { formatConfigProblems } from '../../config/problem.ts';
 import type { Problem } from '../../domain/common/problem.ts';
 import { err, ok, type Result } from '../../domain/common/result.ts';
@@ -12,6 +11,7 @@ import { formatShellUsage } from '../../messages/cli/manual.ts';
 import { formatConfigErrorCount, formatConfigValid } from '../../messages/cli/query.ts';
 import { expandBundledPaths } from '../shared/installation.ts';
 import { parseOptions } from '../shared/options.ts';
+import { loadConfigured } from '../shared/setup.ts';
 import { writeStdout } from '../shared/terminal.ts';
 import { printStderr, reportUsageError, USAGE_EXIT } from '../shared/usage-error.ts';
 
@@ -43,7 +43,7 @@ function parsePath(args: readonly string[]): Result<string | undefined, Problem>
 }
 
 function validate(path: string | undefined): ConfigValidation {
-  const loaded = loadConfig({ cwd: process.cwd(), clusters: 'required', clustersPath: path });
+  const loaded = loadConfigured({ config: path }, 'config');
   const problems = (loaded.ok ? loaded.value.warnings : loaded.error).map((problem) => ({
     ...problem,
     next: expandBundledPaths(problem.next),

@@ -49,7 +49,7 @@ export async function doctorCommand(args: readonly string[]): Promise<number> {
 /** Runs and prints the checks. Returns 0 if none failed, 1 if one did, and 2 if they could not be run. */
 export async function runDoctor({ config, data, cluster, json = false, access }: DoctorOptions): Promise<number> {
   const paths = { config, data };
-  const loaded = json ? loadConfigured(paths) : null;
+  const loaded = json ? loadConfigured(paths, 'directory') : null;
   if (loaded?.ok === false) {
     await writeStdout(formatJson(toConfigChecks(loaded.error)));
     return USAGE_EXIT;

@@ -28,7 +28,7 @@ const SERVER_ID = /^\d{1,20}$/;
 export async function registerCommand(args: readonly string[]): Promise<number> {
   const parsed = parseOptionsOnly(args, { clear: 'string' } as const, USAGE);
   if (!parsed.ok) return reportUsageError(parsed.error);
-  const opened = openWithoutClusters(undefined);
+  const opened = openWithoutClusters(undefined, 'config');
   if (!opened.ok) return opened.exitCode;
   const { discord, proxy } = opened.setup.config;
   if (proxy !== null) installProxy(proxy);

@@ -1,9 +1,12 @@
 /** `lockstep trust <cluster>`: shows the members' host keys and saves them after the user confirms. */
+import { existsSync } from 'node:fs';
+import { dirname } from 'node:path';
 import { createInterface } from 'node:readline/promises';
 import { trustHostKeys } from '../../adapters/ssh/trust.ts';
 import { createTimers } from '../../adapters/system/timers.ts';
 import { toVisibleLine } from '../../chat/visible.ts';
 import { ARGUMENT_ERRORS } from '../../messages/cli/arguments.ts';
+import { giveToOwner, makeDirectory } from '../shared/directory.ts';
 import { reportUsageError } from '../shared/usage-error.ts';
 import { readConfigured, selectCluster } from '../shared/setup.ts';
 import { parseOptions } from '../shared/options.ts';
@@ -23,8 +26,14 @@ export async function trustCommand(args: readonly string[]): Promise<number> {
   const { clusters, agentSocket } = opened.setup.config;
   const cluster = selectCluster(clusters, name, (other) => `lockstep trust ${other}`);
   if (!cluster.ok) return reportUsageError(cluster.error);
+  const { serviceOwner } = opened.setup;
+  const { knownHostsPath } = cluster.value.ssh;
+  const isNewServiceFile = serviceOwner !== null && !existsSync(knownHostsPath);
+  const created = isNewServiceFile ? makeDirectory(dirname(knownHostsPath), serviceOwner) : null;
+  if (created?.ok === false) return reportUsageError(created.error);
   const print = (line: string): void => void process.stdout.write(`${toVisibleLine(line)}\n`);
   const summary = await trustHostKeys(cluster.value, { ask: confirm, print }, { timers: createTimers(), agentSocket });
+  if (isNewServiceFile && existsSync(knownHostsPath)) giveToOwner(knownHostsPath, serviceOwner);
   return summary.problems > 0 || summary.declined ? 1 : 0;
 }
 

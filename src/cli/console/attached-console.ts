@@ -9,7 +9,7 @@ import { getConsoleSocketPaths } from '../../adapters/console/socket.ts';
 import { findDirectoryOwner } from '../../adapters/sqlite/directory-lock.ts';
 import { createIds } from '../../adapters/system/ids.ts';
 import { getOsUser } from '../../adapters/system/process-identity.ts';
-import { isDefaultDataDir } from '../../config/load.ts';
+import { findOwnDataDir } from '../../config/load.ts';
 import { findLogin } from '../../config/login.ts';
 import {
   formatExitEffect,
@@ -28,7 +28,7 @@ import {
 } from './console-terminal.ts';
 import { acceptName } from './user-name.ts';
 import { formatCliCommand, readVersion } from '../shared/installation.ts';
-import { findConfiguration, findDataDir, type SetupOptions } from '../shared/setup.ts';
+import { defaultsToService, findConfiguration, findDataDir, type SetupOptions } from '../shared/setup.ts';
 import { formatConsoleCommand } from '../shared/shell-hints.ts';
 import { createShutdownSignal } from '../shared/signals.ts';
 
@@ -41,13 +41,15 @@ export interface ConsoleOptions extends SetupOptions {
 export async function attachToService(options: ConsoleOptions): Promise<number | null> {
   const { config, data, scenario, fresh } = options;
   if (scenario !== undefined || fresh) return null;
-  const dataDir = findDataDir(data);
-  if (dataDir === null) return null;
+  const found = findDataDir(options);
+  if (!found.ok) return null;
+  const dataDir = found.value;
   const connection = await connectToService({ dataDir, version: readVersion(), login: findLogin(getOsUser()) });
   if (connection.kind === 'none') {
+    if (defaultsToService(options)) return null;
     // Do not fall back to the simulator here. It would write to the timeline of real clusters and cancel their runs.
     // The default directory is the exception, because the simulator's own data is in a folder below it.
-    const isNamed = data !== undefined || !isDefaultDataDir(dataDir);
+    const isNamed = data !== undefined || dataDir !== findOwnDataDir();
     if (config !== undefined || !isNamed || !existsSync(getConsoleSocketPaths(dataDir).directory)) return null;
     const paths = { config, data: dataDir, as: options.as, clustersPath: findConfiguration() ?? 'clusters.yaml' };
     return reportUsageError(formatServiceNotRunning(dataDir, formatConsoleCommand(paths)));
@@ -58,9 +60,10 @@ export async function attachToService(options: ConsoleOptions): Promise<number |
 
 /** Prints how to attach if a service is running, in case the user started the simulator by mistake. */
 export function printServiceHint(): void {
-  const dataDir = findDataDir(undefined);
-  if (dataDir === null || !existsSync(getConsoleSocketPaths(dataDir).socket) || findDirectoryOwner(dataDir) === null)
-    return;
+  const found = findDataDir({});
+  if (!found.ok) return;
+  const dataDir = found.value;
+  if (!existsSync(getConsoleSocketPaths(dataDir).socket) || findDirectoryOwner(dataDir) === null) return;
   printStderr(formatAttachHint(formatCliCommand(`console --data ${dataDir}`)));
 }
 

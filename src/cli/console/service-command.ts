@@ -16,11 +16,12 @@ import { err, ok, type Result } from '../../domain/common/result.ts';
 import type { JsonOutput, RefusalData } from '../../json/data.ts';
 import { isEnded, type RunState } from '../../domain/run/run.ts';
 import { SERVICE_COMMAND_ERRORS, formatRunContinues } from '../../messages/cli/service.ts';
+import { START_SERVICE_COMMAND } from '../../messages/configuration/locations.ts';
 import { raceWithAbort } from '../../ports/abortable.ts';
 import type { Address, ChatPort, DeliveryResult, RenderedMessage } from '../../ports/chat.ts';
 import { reportLostOutput } from './console-terminal.ts';
 import { acceptName } from './user-name.ts';
-import { formatCliCommand, readVersion } from '../shared/installation.ts';
+import { readVersion } from '../shared/installation.ts';
 import { formatJsonReport, toReportError, type ReportError } from '../query/query-report.ts';
 import {
   parseServiceRequest,
@@ -28,7 +29,7 @@ import {
   type ServiceCommand,
   type ServiceRequest,
 } from '../help/service-syntax.ts';
-import { findConfiguration, findDataDir } from '../shared/setup.ts';
+import { defaultsToService, findConfiguration, findDataDir } from '../shared/setup.ts';
 import {
   formatConsoleCommand,
   formatCommandWithPaths,
@@ -94,13 +95,13 @@ async function execute(command: ServiceCommand, args: readonly string[], isJson:
 }
 
 async function connect({ config, data }: ServiceRequest, paths: HintPaths): Promise<Result<AttachedService, Problem>> {
-  const dataDir = findDataDir(data);
-  if (dataDir === null)
-    return err({ code: 'config-invalid', ...SERVICE_COMMAND_ERRORS.environment(formatCliCommand('config validate')) });
+  const found = findDataDir({ config, data });
+  if (!found.ok) return found;
+  const dataDir = found.value;
   const connection = await connectToService({ dataDir, version: readVersion(), login: findLogin(getOsUser()) });
   if (connection.kind === 'problem') return err({ code: 'no-service', ...connection.problem });
   if (connection.kind === 'none') {
-    const start = formatCommandWithPaths('start', paths);
+    const start = defaultsToService(paths) ? START_SERVICE_COMMAND : formatCommandWithPaths('start', paths);
     return err({
       code: 'no-service',
       ...SERVICE_COMMAND_ERRORS.notRunning(dataDir, start, formatConsoleCommand(paths)),

@@ -120,8 +120,11 @@ async function listClusterOrMemberNames(
 /** `typedPath` is as the user typed it, before the shell expands it. An invalid configuration has no clusters. */
 async function loadClusters(typedPath: string | undefined): Promise<readonly ClusterConfig[]> {
   const { loadConfig } = await import('../../config/load.ts');
+  const { selectLocations } = await import('../../config/locations.ts');
   const path = typedPath === undefined ? undefined : stripQuotes(typedPath).replaceAll('\\ ', ' ');
-  const clustersPath = path?.replace(/^(?:~|\$HOME)(?=\/)/, () => homedir());
-  const loaded = loadConfig({ cwd: process.cwd(), clusters: 'required', chats: 'ignore', clustersPath });
+  const config = path?.replace(/^(?:~|\$HOME)(?=\/)/, () => homedir());
+  const located = selectLocations({ need: 'config', cwd: process.cwd(), config });
+  if (!located.ok) return [];
+  const loaded = loadConfig({ ...located.value.sources, clusters: 'required', chats: 'ignore' });
   return loaded.ok ? loaded.value.clusters : [];
 }

@@ -5,6 +5,7 @@
 import { existsSync } from 'node:fs';
 import { relative, resolve } from 'node:path';
 import { getDefaultClustersPath } from '../../config/clusters-path.ts';
+import { findOwnDataDir } from '../../config/load.ts';
 import { ok } from '../../domain/common/result.ts';
 import type { SshClient } from '../../domain/observation/cluster-config.ts';
 import { INIT_ERRORS, INIT_MESSAGES } from '../../messages/cli/init.ts';
@@ -24,8 +25,9 @@ import { chooseTarget, type Target } from './target.ts';
 import { chooseClient, renderConfigFiles, writeUnlessPresent } from './write-config.ts';
 import { formatCliCommand } from '../shared/installation.ts';
 import { choosePolicy, listConfigChanges } from '../member-setup/settings.ts';
+import type { PathOptions } from '../shared/options.ts';
 import { runStatus } from '../query/query-command.ts';
-import { readConfigured } from '../shared/setup.ts';
+import { defaultsToService, locate, readConfigured } from '../shared/setup.ts';
 import { formatCommandWithPaths, quoteForShell } from '../shared/shell-hints.ts';
 import { reportUsageError } from '../shared/usage-error.ts';
 
@@ -160,19 +162,27 @@ async function applyPlan(session: Session, plan: Plan): Promise<number> {
 async function checkSetup(session: Session, plan: Plan, failures: readonly Hint[]): Promise<number> {
   const { options, dialog } = session;
   const { target } = plan;
-  const doctorCommand = formatCommandWithPaths(`doctor ${target.name}`, options);
+  const paths = chooseCheckPaths(options, target);
+  const doctorCommand = formatCommandWithPaths(`doctor ${target.name}`, paths);
   dialog.print('', INIT_MESSAGES.running(doctorCommand));
-  const doctorCode = await runDoctor({ config: options.config, cluster: target.name, access: target.access });
-  dialog.print('', INIT_MESSAGES.running(formatCommandWithPaths(`status ${target.name}`, options)));
-  await runStatus({ config: formatPath(target.configPath), cluster: target.name });
+  const doctorCode = await runDoctor({ ...paths, cluster: target.name, access: target.access });
+  dialog.print('', INIT_MESSAGES.running(formatCommandWithPaths(`status ${target.name}`, paths)));
+  await runStatus({ ...paths, config: formatPath(target.configPath), cluster: target.name });
   const notes = listNotes(plan);
   if (notes.length > 0) dialog.print('', ...notes);
   printFailures(dialog, failures);
   if (failures.length > 0)
     dialog.print('', INIT_MESSAGES.incomplete(failures.length, plan.members.length, session.command));
   else if (doctorCode !== 0) dialog.print('', INIT_MESSAGES.doctorFailed(doctorCommand));
-  else dialog.print('', INIT_MESSAGES.done(target.name, formatCommandWithPaths('status', options)));
+  else dialog.print('', INIT_MESSAGES.done(target.name, formatCommandWithPaths('status', paths)));
   return failures.length === 0 && doctorCode === 0 ? 0 : INCOMPLETE_EXIT;
+}
+
+/** On the host of a service, the checks would otherwise be about the service's files, not the administrator's copies. */
+function chooseCheckPaths(options: InitOptions, { configPath }: Target): PathOptions {
+  if (!defaultsToService({})) return { config: options.config };
+  const config = formatPath(configPath);
+  return locate({ config }, 'database').ok ? { config } : { config, data: findOwnDataDir() };
 }
 
 /** Lists what the administrator must still do, because `init` edits neither an existing file nor a jump host. */

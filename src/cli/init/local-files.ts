@@ -3,7 +3,6 @@ import { execFileSync } from 'node:child_process';
 import {
   accessSync,
   appendFileSync,
-  chownSync,
   constants,
   existsSync,
   linkSync,
@@ -15,6 +14,9 @@ import {
 } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { formatErrorMessage } from '../../adapters/ssh/error-text.ts';
+import { readAccounts } from '../../config/files.ts';
+import { SERVICE_USER } from '../../config/system-service.ts';
+import { giveToOwner } from '../shared/directory.ts';
 import { err, ok, type Result } from '../../domain/common/result.ts';
 import { FILE_ERRORS } from '../../messages/cli/init.ts';
 import type { Hint } from '../../messages/hint.ts';
@@ -71,9 +73,8 @@ export function createKey(path: string, scratchDirectory: string): Result<null, 
 
 /** If root writes into the directory of the packaged service, the service's user must be able to read the key. */
 function giveToService(path: string): void {
-  if (process.getuid?.() !== 0) return;
-  const [, uid, gid] = /^lockstep:[^:]*:(\d+):(\d+):/m.exec(readFileSync('/etc/passwd', 'utf8')) ?? [];
-  if (statSync(dirname(path)).gid === Number(gid)) chownSync(path, Number(uid), Number(gid));
+  const account = readAccounts().find(({ name }) => name === SERVICE_USER);
+  if (statSync(dirname(path)).gid === account?.gid) giveToOwner(path, account);
 }
 
 function attempt(path: string, write: () => void): Result<null, Hint> {

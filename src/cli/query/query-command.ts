@@ -9,6 +9,7 @@ import type { Command } from '../../app/parser/command-definition.ts';
 import type { Fields } from '../../app/parser/parse-fields.ts';
 import { toVisibleLine } from '../../chat/visible.ts';
 import { loadConfig, type Config } from '../../config/load.ts';
+import { selectLocations } from '../../config/locations.ts';
 import { formatConfigProblems, type ConfigProblem } from '../../config/problem.ts';
 import { readTerminal } from '../../config/terminal.ts';
 import type { Problem } from '../../domain/common/problem.ts';
@@ -138,13 +139,9 @@ async function produceReport(
   if (!parsed.ok) return buildErrorReport(name, toReportError(parsed.error));
   const invocation = parsed.value;
   const { config, data } = invocation;
-  const loaded = loadConfig({
-    cwd: process.cwd(),
-    clusters: 'required',
-    chats: 'ignore',
-    clustersPath: config,
-    dataDir: data,
-  });
+  const located = selectLocations({ need: 'database', cwd: process.cwd(), config, data });
+  if (!located.ok) return buildErrorReport(name, toReportError(located.error));
+  const loaded = loadConfig({ ...located.value.sources, clusters: 'required', chats: 'ignore' });
   if (!loaded.ok) return buildErrorReport(name, toConfigError(loaded.error, config));
   const configWarnings = expandBundledPaths(formatConfigProblems(loaded.value.warnings));
   if (configWarnings !== '') warnings.push(configWarnings.trimEnd());

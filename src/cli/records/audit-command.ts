@@ -15,7 +15,7 @@ import {
   formatChainCheckResult,
 } from '../../messages/cli/records.ts';
 import { reportFailure, reportUsageError } from '../shared/usage-error.ts';
-import { openWithoutClusters } from '../shared/setup.ts';
+import { openDataDir } from '../shared/setup.ts';
 import { parseOptions } from '../shared/options.ts';
 import { dirname } from 'node:path';
 import { buildCorruptProblem } from '../../adapters/sqlite/sqlite-problem.ts';
@@ -32,7 +32,7 @@ export async function auditCommand(args: readonly string[]): Promise<number> {
   if (values.expect !== undefined && !/^[0-9a-f]{64}$/.test(values.expect)) {
     return reportUsageError(ARGUMENT_ERRORS.invalidHash());
   }
-  const opened = openWithoutClusters(values.data);
+  const opened = openDataDir(values.data, 'database');
   if (!opened.ok) return opened.exitCode;
   const reader = openAudit(opened.setup.dataDir);
   // A corrupt database fails the verification (exit code 1), while a missing one is a usage error.

@@ -20,20 +20,20 @@ import { META_KEYS } from '../../ports/meta-keys.ts';
 import { formatShellUsage, toShellName } from '../../messages/cli/manual.ts';
 import { reportFailure, reportUsageError } from '../shared/usage-error.ts';
 import { formatCliCommand, readVersion } from '../shared/installation.ts';
-import { openWithoutClusters } from '../shared/setup.ts';
+import { makeDirectory } from '../shared/directory.ts';
+import { openDataDir, type Setup } from '../shared/setup.ts';
 import { extractPathOptions, parseOptions } from '../shared/options.ts';
 import { quoteForShell } from '../shared/shell-hints.ts';
 
 const BACKUP_USAGE = formatShellUsage('backup');
 const RESTORE_USAGE = formatShellUsage('restore');
 
-interface BackupPaths {
+interface BackupPaths extends Pick<Setup, 'dataDir' | 'serviceOwner'> {
   readonly file: string;
-  readonly dataDir: string;
 }
 
 export function backupCommand(args: readonly string[]): Promise<number> {
-  const paths = parseBackupArgs(args, BACKUP_USAGE);
+  const paths = parseBackupArgs(args, BACKUP_USAGE, 'database');
   return Promise.resolve(typeof paths === 'number' ? paths : backup(paths));
 }
 
@@ -53,9 +53,12 @@ export async function restoreCommand(args: readonly string[]): Promise<number> {
     const command = formatCliCommand([toShellName('restore'), ...args.map(quoteForShell)].join(' '));
     return reportUsageError(ARGUMENT_ERRORS.notABackup(command));
   }
-  const paths = parseBackupArgs(args, RESTORE_USAGE);
+  const paths = parseBackupArgs(args, RESTORE_USAGE, 'directory');
   if (typeof paths === 'number') return paths;
-  const { file, dataDir } = paths;
+  const { file, dataDir, serviceOwner } = paths;
+  // On a new host, the service may not have started yet.
+  const created = serviceOwner === null ? null : makeDirectory(dataDir, serviceOwner);
+  if (created?.ok === false) return reportUsageError(created.error);
   const nowMs = createClock().nowMs();
   const restored = await restoreDatabase({
     from: file,
@@ -79,7 +82,7 @@ function looksLikeMemberRestore([first = '']: readonly string[]): boolean {
 }
 
 /** Returns the parsed arguments, or an exit code after printing the error. */
-function parseBackupArgs(args: readonly string[], usage: string): BackupPaths | number {
+function parseBackupArgs(args: readonly string[], usage: string, need: 'directory' | 'database'): BackupPaths | number {
   const parsed = parseOptions(args, { data: 'string' } as const, usage);
   if (!parsed.ok) return reportUsageError(parsed.error);
   const { values, rest } = parsed.value;
@@ -87,6 +90,8 @@ function parseBackupArgs(args: readonly string[], usage: string): BackupPaths | 
   if (file === undefined || more.length > 0) {
     return reportUsageError(ARGUMENT_ERRORS.fileRequired(usage));
   }
-  const opened = openWithoutClusters(values.data);
-  return opened.ok ? { file: resolve(file), dataDir: opened.setup.dataDir } : opened.exitCode;
+  const opened = openDataDir(values.data, need);
+  if (!opened.ok) return opened.exitCode;
+  const { dataDir, serviceOwner } = opened.setup;
+  return { file: resolve(file), dataDir, serviceOwner };
 }

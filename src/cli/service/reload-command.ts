@@ -6,7 +6,7 @@ import { err, ok, type Result } from '../../domain/common/result.ts';
 import { type ReloadError, formatReloadError } from '../../messages/cli/service.ts';
 import { formatShellUsage } from '../../messages/cli/manual.ts';
 import { reportUsageError, printStderr, USAGE_EXIT } from '../shared/usage-error.ts';
-import { openWithoutClusters } from '../shared/setup.ts';
+import { openDataDir } from '../shared/setup.ts';
 import { parseOptionsOnly } from '../shared/options.ts';
 import { readReloadStatus, type ReloadStatus } from './reload-status.ts';
 
@@ -16,7 +16,7 @@ const USAGE = formatShellUsage('reload');
 export async function reloadCommand(args: readonly string[]): Promise<number> {
   const parsed = parseOptionsOnly(args, { data: 'string' } as const, USAGE);
   if (!parsed.ok) return reportUsageError(parsed.error);
-  const opened = openWithoutClusters(parsed.value.data);
+  const opened = openDataDir(parsed.value.data, 'database');
   if (!opened.ok) return opened.exitCode;
   const result = await requestReload(opened.setup.dataDir);
   if (!result.ok) return reportUsageError(formatReloadError(opened.setup.dataDir, result.error));

@@ -44,7 +44,7 @@ const RETRY_MS = 5_000;
 export async function startCommand(args: readonly string[]): Promise<number> {
   const parsed = parseOptionsOnly(args, { config: 'string', data: 'string', wait: 'boolean' } as const, USAGE);
   if (!parsed.ok) return reportUsageError(parsed.error);
-  const opened = openConfigured({ ...parsed.value, selectWarnings: listStartupWarnings });
+  const opened = openConfigured({ ...parsed.value, selectWarnings: listStartupWarnings }, 'start');
   if (!opened.ok) return opened.exitCode;
   if (!hasChat(opened.setup.config)) {
     const { config = opened.setup.config.clustersPath ?? undefined } = parsed.value;
@@ -72,7 +72,7 @@ async function serve(setup: Setup, { wait, ...paths }: PathOptions & { readonly 
     config,
     clusters,
     dataDir,
-    read: () => loadConfigured(paths),
+    read: () => loadConfigured(paths, 'own'),
     log,
     print,
     onReload(next) {

@@ -2,15 +2,17 @@
  * Creates a data directory one level at a time. Node 20's recursive mkdir never returns on a file system that rejects
  * new directories with ENOENT, such as /proc.
  */
-import { mkdirSync, statSync } from 'node:fs';
+import { lchownSync, mkdirSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
+import type { Owner } from '../../config/files.ts';
 import type { Problem } from '../../domain/common/problem.ts';
 import { err, ok, type Result } from '../../domain/common/result.ts';
 import { CONSOLE_STARTUP_ERRORS } from '../../messages/cli/console.ts';
 
-export function makeDirectory(path: string): Result<string, Problem> {
+/** If root creates directories for the service, they go to its `owner`. */
+export function makeDirectory(path: string, owner: Owner | null = null): Result<string, Problem> {
   try {
-    makeWithParents(path);
+    makeWithParents(path, owner);
     return ok(path);
   } catch (error) {
     const reason = error instanceof Error && 'code' in error ? String(error.code) : 'unknown';
@@ -18,9 +20,14 @@ export function makeDirectory(path: string): Result<string, Problem> {
   }
 }
 
-function makeWithParents(path: string): void {
+function makeWithParents(path: string, owner: Owner | null): void {
   if (statSync(path, { throwIfNoEntry: false })?.isDirectory() === true) return;
   const parent = dirname(path);
-  if (parent !== path) makeWithParents(parent);
+  if (parent !== path) makeWithParents(parent, owner);
   mkdirSync(path, { mode: 0o700 });
+  giveToOwner(path, owner);
+}
+
+export function giveToOwner(path: string, owner: Owner | null): void {
+  if (owner !== null && process.getuid?.() === 0) lchownSync(path, owner.uid, owner.gid);
 }

@@ -1,13 +1,17 @@
 /**
- * Resolves command-line options to a `Setup`: loads the named configuration, or starts the simulator if none is named,
+ * Resolves command-line options to a `Setup`: loads the configuration, or starts the simulator if there is none to use,
  * and derives the help notes. All configuration problems are printed together, and the caller then exits with code 2.
  */
 import { join, resolve } from 'node:path';
 import { openAudit } from '../../adapters/sqlite/audit.ts';
 import { suggest } from '../../app/parser/suggest.ts';
-import { loadConfig, type Config } from '../../config/load.ts';
+import type { Owner } from '../../config/files.ts';
+import { loadConfig, type Config, type LoadOptions } from '../../config/load.ts';
+import { type Locations, type Need, selectLocations } from '../../config/locations.ts';
 import { formatConfigProblems } from '../../config/problem.ts';
+import type { Problem } from '../../domain/common/problem.ts';
 import { err, ok, type Result } from '../../domain/common/result.ts';
+import { richTextToString } from '../../domain/common/rich-text.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import { ARGUMENT_ERRORS } from '../../messages/cli/arguments.ts';
 import {
@@ -17,6 +21,7 @@ import {
   formatClustersFooter,
   formatSimulatorFooter,
 } from '../../messages/cli/console.ts';
+import { SERVICE_COMMAND_ERRORS } from '../../messages/cli/service.ts';
 import type { Hint } from '../../messages/hint.ts';
 import { StoreError } from '../../ports/store.ts';
 import type { EnsuredSimulator, EnsureOptions } from '../../simulator/ensure.ts';
@@ -29,6 +34,8 @@ export interface Setup {
   readonly config: Config;
   /** The data directory of this process. */
   readonly dataDir: string;
+  /** The user of the host's service, if these are its files. */
+  readonly serviceOwner: Owner | null;
   readonly rehearsal: {
     readonly scenario: string;
     readonly dir: string;
@@ -47,23 +54,32 @@ export type SetupResult =
   | { readonly ok: true; readonly setup: Setup }
   | { readonly ok: false; readonly exitCode: number };
 
-/** Opens the configuration given with `--config`, or otherwise the simulator. */
+/** Opens the configuration given with `--config`, or that of the host's service, or otherwise the simulator. */
 export async function openSetup(options: SetupOptions): Promise<SetupResult> {
   if (options.config !== undefined && options.scenario !== undefined) {
     return failed(reportUsageError(CONSOLE_STARTUP_ERRORS.conflictingOptions()));
   }
-  if (options.config === undefined) return openSimulator(options);
-  return openConfigured(options);
+  const wantsSimulator = options.scenario !== undefined || options.fresh;
+  const isReal = options.config !== undefined || (!wantsSimulator && defaultsToService(options));
+  return isReal ? openConfigured(options, 'database') : openSimulator(options);
 }
 
-/**
- * Loads the configuration from `--config`, LOCKSTEP_CONFIG or ./clusters.yaml, in that order, and creates the data
- * directory.
- */
-export function openConfigured(options: ReadOptions): SetupResult {
-  const opened = readConfigured(options);
+/** Decides between the files of the host's service and the user's own. */
+export function locate({ config, data }: PathOptions, need: Need): Result<Locations, Problem> {
+  return selectLocations({ need, cwd: process.cwd(), config, data });
+}
+
+/** Whether the command is about the data of the host's service, even if it cannot reach that data. */
+export function defaultsToService(paths: PathOptions): boolean {
+  const located = locate(paths, 'directory');
+  return !located.ok || located.value.serviceOwner !== null;
+}
+
+/** Loads the configuration, and creates the data directory. */
+export function openConfigured(options: ReadOptions, need: Need = 'directory'): SetupResult {
+  const opened = readConfigured(options, need);
   if (!opened.ok) return opened;
-  const created = makeDirectory(opened.setup.dataDir);
+  const created = makeDirectory(opened.setup.dataDir, opened.setup.serviceOwner);
   return created.ok ? opened : failed(reportUsageError(created.error));
 }
 
@@ -78,33 +94,54 @@ interface ReadOptions extends PathOptions {
 }
 
 /** Loads the configuration and returns its problems instead of printing them. */
-export function loadConfigured({ config, data }: PathOptions): ReturnType<typeof loadConfig> {
-  return loadConfig({ cwd: process.cwd(), clusters: 'required', clustersPath: config, dataDir: data });
+export function loadConfigured(paths: PathOptions, need: Need): ReturnType<typeof loadConfig> {
+  const located = locate(paths, need);
+  if (located.ok) return loadConfig({ ...located.value.sources, clusters: 'required' });
+  const { text, next } = located.error;
+  return err([{ severity: 'error', file: 'environment', line: null, where: '', text, next: richTextToString(next) }]);
 }
 
 /** Loads the configuration and prints its problems, without creating the data directory. */
-export function readConfigured({ ignoreWarningsFor, selectWarnings, ...options }: ReadOptions): SetupResult {
-  const loaded = loadConfigured(options);
-  if (!loaded.ok) return failed(reportConfigProblems(loaded.error));
-  const warnings = (selectWarnings?.(loaded.value) ?? loaded.value.warnings).filter(
+export function readConfigured(options: ReadOptions, need: Need = 'config'): SetupResult {
+  const { ignoreWarningsFor, selectWarnings } = options;
+  const opened = open(options, need, { clusters: 'required' });
+  if (!opened.ok) return opened;
+  const { config } = opened.setup;
+  const warnings = (selectWarnings?.(config) ?? config.warnings).filter(
     ({ where }) => ignoreWarningsFor === undefined || !where.endsWith(ignoreWarningsFor),
   );
   if (warnings.length > 0) process.stderr.write(expandBundledPaths(formatConfigProblems(warnings)));
-  return { ok: true, setup: { config: loaded.value, dataDir: loaded.value.dataDir, rehearsal: null } };
+  return opened;
 }
 
-/** Loads the configuration without clusters, for commands that need only the data directory. */
-export function openWithoutClusters(data: string | undefined): SetupResult {
-  const loaded = loadConfig({ cwd: process.cwd(), clusters: 'none', dataDir: data });
+/** Loads the configuration without clusters. */
+export function openWithoutClusters(data: string | undefined, need: Need = 'own'): SetupResult {
+  return open({ data }, need, { clusters: 'none' });
+}
+
+/** For commands that need only the data directory, and that an invalid token must not stop. */
+export function openDataDir(data: string | undefined, need: 'directory' | 'database'): SetupResult {
+  return open({ data }, need, { clusters: 'none', chats: 'ignore' });
+}
+
+function open(paths: PathOptions, need: Need, parts: Pick<LoadOptions, 'clusters' | 'chats'>): SetupResult {
+  const located = locate(paths, need);
+  if (!located.ok) return failed(reportUsageError(located.error));
+  const { sources, serviceOwner } = located.value;
+  const loaded = loadConfig({ ...sources, ...parts });
   if (!loaded.ok) return failed(reportConfigProblems(loaded.error));
-  return { ok: true, setup: { config: loaded.value, dataDir: loaded.value.dataDir, rehearsal: null } };
+  return { ok: true, setup: { config: loaded.value, dataDir: loaded.value.dataDir, serviceOwner, rehearsal: null } };
 }
 
-/** Returns the data directory even if the cluster configuration is invalid, or null if it cannot be determined. */
-export function findDataDir(data: string | undefined): string | null {
-  if (data !== undefined) return resolve(data);
-  const loaded = loadConfig({ cwd: process.cwd(), clusters: 'none' });
-  return loaded.ok ? loaded.value.dataDir : null;
+/** Returns the data directory even if the cluster configuration is invalid. */
+export function findDataDir(paths: PathOptions): Result<string, Problem> {
+  const located = locate(paths, 'database');
+  if (!located.ok) return located;
+  const { sources } = located.value;
+  if (sources.dataDir !== undefined) return ok(resolve(sources.dataDir));
+  const loaded = loadConfig({ ...sources, clusters: 'none' });
+  if (loaded.ok) return ok(loaded.value.dataDir);
+  return err({ code: 'config-invalid', ...SERVICE_COMMAND_ERRORS.environment(formatCliCommand('config validate')) });
 }
 
 async function openSimulator({ data, scenario, fresh }: SetupOptions): Promise<SetupResult> {
@@ -134,7 +171,7 @@ async function openSimulator({ data, scenario, fresh }: SetupOptions): Promise<S
   });
   if (!loaded.ok) return failed(reportConfigProblems(loaded.error));
   const rehearsal = { scenario: ready.value.scenario, dir, pid: ready.value.pid, isFresh: fresh };
-  return { ok: true, setup: { config: loaded.value, dataDir: loaded.value.dataDir, rehearsal } };
+  return { ok: true, setup: { config: loaded.value, dataDir: loaded.value.dataDir, serviceOwner: null, rehearsal } };
 }
 
 /**
@@ -157,9 +194,9 @@ function findRealClusters(dataDir: string): readonly string[] {
 
 const SIMULATED_CLUSTER = 'rehearsal';
 
-/** Returns the path of the configuration that `lockstep start` would use, or null if there is no valid one. */
+/** Returns the path of the default configuration, or null if there is no valid one. */
 export function findConfiguration(): string | null {
-  const loaded = loadConfigured({});
+  const loaded = loadConfigured({}, 'config');
   return loaded.ok ? loaded.value.clustersPath : null;
 }
 

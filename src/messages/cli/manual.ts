@@ -116,7 +116,7 @@ export const MANUAL = {
   console: {
     usage: '[--config FILE] [--data DIR] [--as NAME] [--json] [--scenario SCENARIO] [--fresh]',
     brief: 'Open an interactive console.',
-    more: 'If a service is using the data directory, the console attaches to it. With no service and no --config, it starts a simulated cluster on this machine. The simulator refuses a data directory that contains real clusters.',
+    more: "If a service is using the data directory, the console attaches to it. If this host's service is stopped, the console works on its data. With no service and no --config, it starts a simulated cluster on this machine. The simulator refuses a data directory that contains real clusters.",
     options: {
       '--config': 'Cluster configuration. Without this option and without a service, the console uses the simulator.',
       '--as': 'The user to play on a simulated cluster. On a real one, you are your login.',
@@ -132,7 +132,7 @@ export const MANUAL = {
   start: {
     usage: '[--config FILE] [--data DIR] [--wait]',
     brief: 'Run the service in the foreground.',
-    more: 'The service monitors the clusters, serves metrics, accepts consoles and connects to each chat platform that has a token configured. It also runs without a chat platform.',
+    more: 'The service monitors the clusters, serves metrics, accepts consoles and connects to each chat platform that has a token configured. It also runs without a chat platform. On a host that already has a service, it needs --data or LOCKSTEP_DATA.',
     options: {
       '--wait': 'Wait instead of exiting while another process is using the data directory or the disk is full.',
     },
@@ -251,8 +251,9 @@ export const SERVICE_COMMAND_HELP = {
 
 /** Help for the options that mean the same in every command that accepts them. */
 export const OPTIONS: Readonly<Record<string, string>> = {
-  '--config': 'Cluster configuration. Default: LOCKSTEP_CONFIG, then ./clusters.yaml.',
-  '--data': 'Data directory. Default: LOCKSTEP_DATA, then ~/.local/state/lockstep.',
+  '--config':
+    "Cluster configuration. Default: LOCKSTEP_CONFIG, then that of this host's service, then ./clusters.yaml.",
+  '--data': "Data directory. Default: LOCKSTEP_DATA, then that of this host's service, then ~/.local/state/lockstep.",
   '--json': 'Print the result as one JSON document.',
   '--scenario': 'State of the simulated cluster.',
   '--fresh': 'Reset the simulated cluster instead of continuing from its saved state.',
@@ -320,9 +321,10 @@ export const MAN_PAGE = {
     ['NO_COLOR', 'Disables colors.'],
   ],
   files: [
-    ['./clusters.yaml', 'The default cluster configuration.'],
+    ['/etc/lockstep, /var/lib/lockstep', "The service's configuration and data, which are the defaults on its host."],
+    ['./clusters.yaml', 'The default cluster configuration on other hosts.'],
     ['./.env', 'Optional environment variables, such as chat tokens.'],
-    ['~/.local/state/lockstep', 'The default data directory.'],
+    ['~/.local/state/lockstep', 'The default data directory on other hosts.'],
   ],
   examples: [
     ['lockstep status prod', 'Show the health of the cluster prod.'],
