@@ -2,9 +2,9 @@
 import { assertNever } from '../domain/common/assert-never.ts';
 import type { Packaging } from '../domain/observation/packaging.ts';
 import type { AccessProblem } from '../domain/plan/member-access.ts';
-import type { StepGroup } from '../domain/plan/step-groups.ts';
+import { DEFAULT_GROUPS, STEP_GROUPS, type StepGroup } from '../domain/plan/step-groups.ts';
 import { inflect, listAll, listTruncated, quoteOutput } from '../text/grammar.ts';
-import { formatProgramUpdate, formatReloadCommand } from '../text/shell-commands.ts';
+import { formatAddGroups, formatProgramUpdate, formatReloadCommand } from '../text/shell-commands.ts';
 
 export const POLICY_PATH = '/etc/lockstep/member.conf';
 
@@ -56,13 +56,16 @@ function mergeProblems(problems: readonly AccessProblem[]): readonly AccessProbl
     const key =
       problem.of === 'read-only' || problem.of === 'disk-unwritable' ? problem.of : listMissingGroups(problem).join();
     const earlier = byFix.get(key);
-    const canMerge = earlier !== undefined && earlier.of !== 'read-only' && problem.of !== 'read-only';
-    byFix.set(
-      key,
-      canMerge ? { ...earlier, members: [...new Set([...earlier.members, ...problem.members])].toSorted() } : problem,
-    );
+    byFix.set(key, earlier === undefined ? problem : mergePair(earlier, problem));
   }
   return [...byFix.values()];
+}
+
+function mergePair(first: AccessProblem, second: AccessProblem): AccessProblem {
+  if (first.of === 'read-only' || second.of === 'read-only') return second;
+  const members = [...new Set([...first.members, ...second.members])].toSorted();
+  if (!('hosts' in first && 'hosts' in second)) return { ...first, members };
+  return { ...first, members, hosts: [...first.hosts, ...second.hosts] };
 }
 
 function listMissingGroups(problem: AccessProblem): readonly StepGroup[] {
@@ -74,7 +77,7 @@ function formatAccessFix(problem: AccessProblem): string {
   const groups = listMissingGroups(problem);
   switch (problem.of) {
     case 'read-only':
-      return `Add ${formatPolicyLines(groups)} to ${POLICY_PATH} on every member, set ssh.access: restricted in clusters.yaml and reload.`;
+      return `Allow changes on every member: ${formatAddGroups(groups.length === 0 ? DEFAULT_GROUPS : groups, problem.hosts)}. Set ssh.access: restricted in clusters.yaml and reload.`;
     case 'program-outdated':
     case 'program-unreported':
       return `Update lockstep-member on ${listAll(problem.members)}: ${formatProgramUpdate()}.`;
@@ -82,14 +85,13 @@ function formatAccessFix(problem: AccessProblem): string {
       return `Free up disk space on ${listAll(problem.members)}, or repair the file system.`;
     case 'groups-missing':
     case 'no-group':
-      return `Add ${formatPolicyLines(groups)} to ${POLICY_PATH} on ${listAll(problem.members)}.`;
+      return `Allow ${listAll(groups.map((group) => `"${group}"`))} on ${listAll(problem.members)}: ${formatAddGroups(groups, problem.hosts)}.`;
     default:
       return assertNever(problem);
   }
 }
 
-/** Names the lines of the policy file that allow these groups, or gives an example if the groups are not known. */
-export function formatPolicyLines(groups: readonly StepGroup[]): string {
-  if (groups.length === 0) return 'a line such as "allow database" for each step group';
-  return listAll(groups.map((group) => `"allow ${group}"`));
+/** Returns the command that allows a group that a member has named. Its output is untrusted, so only a known name is used. */
+export function formatAddReportedGroup(group: string | null): string {
+  return formatAddGroups([STEP_GROUPS.find((known) => known === group) ?? 'GROUPS']);
 }

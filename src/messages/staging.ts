@@ -6,7 +6,7 @@ import type { StagingStatus } from '../domain/observation/snap-updates.ts';
 import type { RefusalReason } from '../domain/remediation/refusal.ts';
 import { type RichText, lxdCommand, richText } from '../domain/common/rich-text.ts';
 import { listAll } from '../text/grammar.ts';
-import { POLICY_PATH } from './member-access.ts';
+import { formatAddReportedGroup } from './member-access.ts';
 import { formatMemberError } from './runs/step.ts';
 
 type StagingFailure = Extract<StagingStatus, { kind: 'refused' | 'no-answer' }>;
@@ -100,7 +100,7 @@ export function formatStagingFailure(member: MemberName, staging: StagingFailure
       return {
         code: 'group-not-allowed',
         text: `${member} does not allow the step group "${values['group'] ?? 'snap'}", which an upgrade needs.`,
-        next: `Add the line "allow ${values['group'] ?? 'snap'}" to ${POLICY_PATH} on ${member}, ${RETRY_HINT}.`,
+        next: `Allow it on ${member} with "${formatAddReportedGroup(values['group'] ?? 'snap')}", ${RETRY_HINT}.`,
       };
     case 'outdated':
     case 'unknown-command':

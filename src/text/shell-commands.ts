@@ -173,7 +173,7 @@ export const COMMAND_LINES: { readonly [K in CommandKind]: (command: CommandOf<K
   'remove-lock': (_, pkg) => `sudo rm ${formatLockPath(pkg)}`,
   'remove-transfers': ({ run }, pkg) => `sudo find ${pkg.commonDir}/lockstep/${run} -regex '.+/transfer-[^/]+' -delete`,
   'set-up-member': ({ cluster, host }) => `lockstep member-setup ${cluster} | ${formatSsh(host)} sudo sh`,
-  'update-program': ({ hosts }) => formatProgramUpdates(hosts),
+  'update-program': ({ hosts }) => formatOnEachHost(hosts, formatProgramUpdate),
   'update-members': ({ cluster, host }) => `lockstep init ${formatDestination(host)} --name ${cluster}`,
 };
 
@@ -275,14 +275,20 @@ export function formatProgramUpdate(ssh: string = 'ssh ADMIN@HOST'): string {
   return `lockstep member-setup --program-only | ${ssh} sudo sh`;
 }
 
+/** The script needs no configuration, and keeps the groups that a member already allows. */
+export function formatAddGroups(groups: readonly string[], hosts: readonly HostAddress[] = []): string {
+  const format = (ssh: string): string => `lockstep member-setup --add-groups ${groups.join(',')} | ${ssh} sudo sh`;
+  return hosts.length === 0 ? format('ssh ADMIN@HOST') : formatOnEachHost(hosts, format);
+}
+
 /** The loop goes on after a member that fails, which prints its error. */
-function formatProgramUpdates(hosts: readonly HostAddress[]): string {
+function formatOnEachHost(hosts: readonly HostAddress[], format: (ssh: string) => string): string {
   const [only, second] = hosts;
-  if (only !== undefined && second === undefined) return formatProgramUpdate(formatSsh(only));
+  if (only !== undefined && second === undefined) return format(formatSsh(only));
   const words = hosts.map(({ host, port }) =>
     quote(port === 22 ? host : `ssh://${host.includes(':') ? `[${host}]` : host}:${port}`),
   );
-  return `for host in ${words.join(' ')}; do ${formatProgramUpdate('ssh "$host"')}; done`;
+  return `for host in ${words.join(' ')}; do ${format('ssh "$host"')}; done`;
 }
 
 function formatSsh({ host, port }: HostAddress): string {

@@ -137,7 +137,14 @@ describe('the access checks', () => {
     ['a key that is not forced', 'read-only', { isForced: false }, 'forced-command', 'fail', SETUP_ON_M2],
     ['a key that is not forced', 'restricted', { isForced: false }, 'forced-command', 'fail', SETUP_ON_M2],
     ['an allowed group', 'read-only', { groups: ['snap'] }, 'access', 'warn', 'Remove "allow snap"'],
-    ['no allowed group', 'restricted', { groups: [] }, 'access', 'warn', '/etc/lockstep/member.conf on m2'],
+    [
+      'no allowed group',
+      'restricted',
+      { groups: [] },
+      'access',
+      'warn',
+      '--add-groups service,database | ssh 10.0.0.2',
+    ],
   ] as const)('report %s in %s mode', async (_name, access, m2, id, state, advice) => {
     const observation = withProgram(HEALTHY, access === 'read-only' ? { groups: [] } : {}, { m2 });
     expect(await listProblems(observation, aCluster({ access }))).toMatchObject([

@@ -95,7 +95,7 @@ describe('a read-only cluster', () => {
       remediation: [expect.objectContaining({ action: 'recover', lockstep: null, manual: false })],
     });
     expect(only(lines, 'explanation').findings[0].next).toMatch(
-      /^prod has ssh.access: read-only.*"allow database".*restricted.*by hand.*patch\.global\.sql/,
+      /^prod has ssh.access: read-only.*--add-groups database .*restricted.*by hand.*patch\.global\.sql/,
     );
     expect(listLabels(lines)).toEqual(['Explain', 'Refresh']);
     expect(listLabels(await world.type('alice', 'explain prod'))).toEqual(['Refresh']);

@@ -106,7 +106,7 @@ test('names the members that reject the lock request and the fix, and does not a
     ],
   });
   expect(formatRunEvents(answer.reasons, SNAP_LXD)).toMatch(
-    /"allow GROUP" to \/etc\/lockstep\/member\.conf.*"lockstep member-setup --program-only \| ssh ADMIN@HOST sudo sh"/,
+    /--add-groups GROUPS .*"lockstep member-setup --program-only \| ssh ADMIN@HOST sudo sh"/,
   );
   expect(asked).toHaveLength(3);
 });

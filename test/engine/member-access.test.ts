@@ -17,7 +17,7 @@ function restartWith(fixture: EngineFixture, access, m2 = {}) {
 
 const DENIALS = [
   ['the cluster is read-only', 'read-only', {}, 'ssh.access: restricted'],
-  ['a group was removed', 'restricted', { groups: ['snap'] }, '"allow database" to /etc/lockstep/member.conf on m2'],
+  ['a group was removed', 'restricted', { groups: ['snap'] }, 'on m2: lockstep member-setup --add-groups database |'],
   ['the program is outdated', 'restricted', { isCurrent: false }, 'lockstep member-setup --program-only'],
   ['the program is unreported', 'restricted', null, 'lockstep member-setup --program-only'],
 ] as const;

@@ -101,8 +101,8 @@ describe('the calls of a run', () => {
 
 describe('a step that a member rejects', () => {
   test.each([
-    ['reason=not-allowed group=database', 'Add the line "allow database" to /etc/lockstep/member.conf'],
-    ['reason=not-allowed', 'Add a line "allow GROUP" to /etc/lockstep/member.conf'],
+    ['reason=not-allowed group=database', 'lockstep member-setup --add-groups database | ssh'],
+    ['reason=not-allowed', 'lockstep member-setup --add-groups GROUPS | ssh'],
     ['reason=outdated', UPDATE_COMMAND],
     ['reason=unknown-command', UPDATE_COMMAND],
     ['reason=bad-argument key=rows', UPDATE_COMMAND],
@@ -199,7 +199,7 @@ test('does not resend a step whose postcondition check is rejected, even on a re
   await runner.start(RUN);
   const paused = await retry(runner);
   expect(paused.explanation[0]).toMatchObject({ state: 'unknown', note: { look: { code: 'look-rejected' } } });
-  expect(formatExplanation(paused)).toContain('"allow database"');
+  expect(formatExplanation(paused)).toContain('--add-groups database ');
   expect(world.sent.filter((text) => text === 'write-patch@m1')).toHaveLength(1);
   isFixed = true;
   expect((await retry(runner)).state).toBe('succeeded');

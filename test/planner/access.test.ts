@@ -1,5 +1,6 @@
 /** The planner refuses what the cluster's access mode or a member's policy would not allow. */
 import { describe, expect, test } from 'vitest';
+import { DEFAULT_GROUPS, GROUP_BY_STEP } from '../../src/domain/plan/step-groups.ts';
 import { aCluster } from '../support/observation/cluster.ts';
 import { buildObservation, threeMemberSpecs, UNREACHABLE } from '../support/observation/observation.ts';
 import {
@@ -20,7 +21,15 @@ const HEALTHY = buildObservation({ members: threeMemberSpecs({ build: '5.21.2' }
 const HEALING = { settings: { offlineThresholdS: null, healingThresholdS: 30, shutdownTimeoutMin: null } };
 
 const plan = (observation, options = {}) => planAndFormat(observation, { cluster: RESTRICTED, ...options });
-const listProblems = ({ raw }) => raw.reasons.map(({ says }) => ({ ...says, cluster: undefined }));
+const listProblems = ({ raw }) => raw.reasons.map(({ says }) => ({ ...says, cluster: undefined, hosts: undefined }));
+
+function withoutHold(observation) {
+  const members = observation.members.map((member) => ({
+    ...member,
+    facts: { ...member.facts, snap: { ...member.facts.snap, held: false } },
+  }));
+  return { ...observation, members };
+}
 
 describe('restricted access', () => {
   test.each([
@@ -49,11 +58,31 @@ describe('restricted access', () => {
     }
   });
 
-  test('names the members, the file and the line to add', () => {
+  test.each([
+    ['crash-looping', downgradedAll()],
+    ['stopped', stoppedAll()],
+    ['online', revertedWhileOnline()],
+  ])('the default groups repair a downgrade of %s members whose refreshes are not held', (_name, observation) => {
+    expect(plan(withProgram(withoutHold(observation), { groups: DEFAULT_GROUPS })).kind).toBe('plan');
+  });
+
+  test.each([
+    [DEFAULT_GROUPS, []],
+    [
+      [...DEFAULT_GROUPS, 'snap'],
+      ['hold-refreshes', 'release-hold'],
+    ],
+  ])('with the groups %j, stop-patch-start has the snap steps %j', (groups, expected) => {
+    const { stages } = plan(withProgram(withoutHold(stoppedAll()), { groups })).plan;
+    const kinds = stages.map(({ steps }) => steps[0].call.kind);
+    expect(kinds.filter((kind) => GROUP_BY_STEP[kind] === 'snap')).toEqual(expected);
+  });
+
+  test('names the one command that allows the group on the members that lack it', () => {
     const { refusal } = plan(withProgram(downgradedAll(), { groups: ['snap'] }, { m2: { groups: ['database'] } }));
     expect(refusal.reasons.map(({ code }) => code)).toEqual(['group-not-allowed']);
     expect(refusal.next).toBe(
-      'Add "allow database" to /etc/lockstep/member.conf on m1 and m3. Then run: /lxd recover prod',
+      'Allow "database" on m1 and m3: for host in 10.0.0.1 10.0.0.3; do lockstep member-setup --add-groups database | ssh "$host" sudo sh; done. Then run: /lxd recover prod',
     );
   });
 
@@ -66,7 +95,9 @@ describe('restricted access', () => {
 
   test('gives one instruction for all members that lack the same line', () => {
     const { refusal } = plan(withProgram(revertedWhileOnline(), { groups: [] }), { strategy: 'sql-live' });
-    expect(refusal.next).toMatch(/^Add "allow database" to \S+ on m1, m2 and m3\. Then .* --strategy sql-live$/);
+    expect(refusal.next).toMatch(
+      /^Allow "database" on m1, m2 and m3: for host in \S+ \S+ \S+; [^.]+\. Then .* --strategy sql-live$/,
+    );
   });
 
   test.each([
@@ -110,7 +141,7 @@ describe('read-only access', () => {
   test('refuses even if the members allow everything, and names the groups that the plan needs', () => {
     const refused = plan(withProgram(stoppedAll()), { cluster: READ_ONLY });
     expect(listProblems(refused)).toEqual([{ of: 'read-only', groups: ['service', 'database'] }]);
-    expect(refused.refusal.next).toMatch(/"allow service" and "allow database".*ssh\.access: restricted/);
+    expect(refused.refusal.next).toMatch(/--add-groups service,database .*ssh\.access: restricted/);
   });
 
   test('keeps the next step of a refusal that more access would not resolve', () => {

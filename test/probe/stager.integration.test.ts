@@ -34,7 +34,7 @@ const withOtherCode = (text: string) => text.replace(getCodeHash(), '0'.repeat(6
 const UPDATE = 'lockstep member-setup --program-only | ssh ADMIN@HOST sudo sh';
 
 test.each([
-  { reason: 'not-allowed', policy: 'allow database\n', next: '"allow snap" to /etc/lockstep/member.conf on m1' },
+  { reason: 'not-allowed', policy: 'allow database\n', next: 'on m1 with "lockstep member-setup --add-groups snap |' },
   { reason: 'outdated', edit: withOtherCode, next: UPDATE },
   { reason: 'unknown-command', edit: (text) => text.replace(/^(OTHER_COMMANDS=.*) stage /m, '$1 '), next: UPDATE },
   { reason: 'bad-argument', edit: (text) => text.replaceAll('required revision', 'required rev'), next: UPDATE },

@@ -107,7 +107,8 @@ async function checkChats(
 function adaptToShell(check: DoctorCheck, config: string | undefined): DoctorCheck {
   const { next, command } = check;
   const adapted = command?.replace(/^lockstep ([^|]+)(?= \|)/, (_match, args: string) =>
-    formatCommandWithPaths(args, { config }),
+    // The scripts that are the same for every cluster accept no configuration.
+    formatCommandWithPaths(args, /--(?:program-only|add-groups)/.test(args) ? {} : { config }),
   );
   return {
     ...check,

@@ -4,6 +4,7 @@ import { err, ok, type Result } from '../../domain/common/result.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import type { MemberFacts } from '../../domain/observation/observation.ts';
 import { getPackaging } from '../../domain/observation/packaging.ts';
+import type { MemberCall } from '../../domain/plan/member-call.ts';
 import { DISCOVERY_MESSAGES, HOST_KEY_MESSAGES, LOGIN_MESSAGES } from '../../messages/cli/init.ts';
 import type { Hint } from '../../messages/hint.ts';
 import { type AdminSsh, formatSshError } from './admin-ssh.ts';
@@ -227,11 +228,14 @@ async function reachMember(
 }
 
 /** Runs the probe once through the administrator's root shell. */
-async function probeThroughShell(shell: RootShell): Promise<Result<MemberFacts, string>> {
+export async function probeThroughShell(
+  shell: RootShell,
+  toScript: (call: MemberCall) => string = buildCallScript,
+): Promise<Result<MemberFacts, string>> {
   const clock = createClock();
   const nonce = createIds().token().replaceAll(/\W/g, '').slice(0, 64);
   const sentAt = clock.nowMs();
-  const output = await shell(buildCallScript(buildProbeCall({ nonce })));
+  const output = await shell(toScript(buildProbeCall({ nonce })));
   if (output.code !== 0) return err(formatSshError(output));
   const frame = parseFrame(output.stdout, nonce);
   if (!frame.ok) return err(frame.error.text);

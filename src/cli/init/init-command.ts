@@ -17,14 +17,15 @@ import { createDialog, type Dialog } from './dialog.ts';
 import { discoverCluster, type DiscoveredMember } from './discovery.ts';
 import { createHostKeys } from './host-keys.ts';
 import { appendLines, createKey } from './local-files.ts';
+import { chooseMemberPolicies, type MemberPolicy } from './member-policies.ts';
 import { type InitOptions, parseInitOptions } from './options.ts';
 import { formatMemberEntry } from './render-config.ts';
 import { resolveRoute } from './routes.ts';
-import { buildScript, setUpMembers } from './set-up-members.ts';
+import { prepareScripts, setUpMembers } from './set-up-members.ts';
 import { chooseTarget, type Target } from './target.ts';
 import { chooseClient, renderConfigFiles, writeUnlessPresent } from './write-config.ts';
 import { formatCliCommand } from '../shared/installation.ts';
-import { choosePolicy, listConfigChanges } from '../member-setup/settings.ts';
+import { listConfigChanges } from '../member-setup/settings.ts';
 import type { PathOptions } from '../shared/options.ts';
 import { runStatus } from '../query/query-command.ts';
 import { defaultsToService, locate, readConfigured } from '../shared/setup.ts';
@@ -42,6 +43,7 @@ interface Session {
 interface Plan {
   readonly target: Target;
   readonly members: readonly DiscoveredMember[];
+  readonly policies: readonly MemberPolicy[];
   readonly knownHostsLines: readonly string[];
   readonly client: SshClient;
 }
@@ -88,22 +90,22 @@ async function runInit(session: Session): Promise<number> {
   if (!members.ok) return reportIncomplete(members.error);
   const knownHostsLines = hostKeys.listLines();
   const client = configured?.ssh.client ?? (await chooseClient(members.value, knownHostsLines));
-  const plan = { target: target.value, members: members.value, knownHostsLines, client };
+  const policies = await chooseMemberPolicies(members.value, options.access, target.value.access);
+  const plan = { target: target.value, members: members.value, policies, knownHostsLines, client };
   printPlan(session, plan);
   return options.isDryRun ? finishDryRun(session, plan) : applyPlan(session, plan);
 }
 
 function printPlan({ options, dialog }: Session, plan: Plan): void {
-  const { target, members } = plan;
+  const { target, policies } = plan;
   const paths = [target.keyPath, target.knownHostsPath, ...listConfigFiles(options, plan).map(({ path }) => path)];
   dialog.print(
     '',
     ...INIT_MESSAGES.plan({
       ...target,
-      ...choosePolicy(options.access, target.access),
       newFiles: paths.filter((path) => !existsSync(path)).map(formatPath),
       keptConfig: target.configured === null ? null : formatPath(target.configPath),
-      members: members.filter(({ shell }) => shell.ok).map(({ name }) => name),
+      members: policies.map(({ member, kept, groups }) => ({ name: member, groups: kept ?? groups })),
     }),
   );
 }
@@ -143,11 +145,11 @@ async function applyPlan(session: Session, plan: Plan): Promise<number> {
   // The key is saved before a member authorizes it, so that a second attempt installs the same one.
   const created = existsSync(target.keyPath) ? ok(null) : createKey(target.keyPath, ssh.directory);
   const saved = created.ok ? appendLines(target.knownHostsPath, plan.knownHostsLines) : created;
-  const script = saved.ok ? buildScript(options, target) : saved;
-  if (!script.ok) return reportIncomplete(script.error);
+  const scripts = saved.ok ? prepareScripts(options, target, plan.policies) : saved;
+  if (!scripts.ok) return reportIncomplete(scripts.error);
 
   dialog.print('');
-  const setup = setsUpMembers ? await setUpMembers(dialog, plan.members, script.value) : null;
+  const setup = setsUpMembers ? await setUpMembers(dialog, plan.members, scripts.value) : null;
   const client = setup?.needsCertificate === true ? 'openssh' : plan.client;
   for (const file of listConfigFiles(options, { ...plan, client })) {
     const written = writeUnlessPresent(file);

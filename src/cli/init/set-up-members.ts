@@ -5,19 +5,31 @@ import type { Hint } from '../../messages/hint.ts';
 import { readVersion } from '../shared/installation.ts';
 import { derivePublicKeys } from '../member-setup/public-keys.ts';
 import { buildSetupScript } from '../member-setup/script.ts';
-import { choosePolicy } from '../member-setup/settings.ts';
 import { formatSshError } from './admin-ssh.ts';
 import type { Dialog } from './dialog.ts';
 import type { DiscoveredMember } from './discovery.ts';
+import type { MemberPolicy } from './member-policies.ts';
 import type { InitOptions } from './options.ts';
 import type { Target } from './target.ts';
 
+/** Returns the script for a member that was reached. */
+type ScriptBuilder = (member: string) => string;
+
 /** Other keys are kept, because another Lockstep installation may already use these members. */
-export function buildScript({ access }: InitOptions, target: Target): Result<string, Hint> {
+export function prepareScripts(
+  { access }: InitOptions,
+  target: Target,
+  policies: readonly MemberPolicy[],
+): Result<ScriptBuilder, Hint> {
   const keys = derivePublicKeys(target.keyPath);
   if (!keys.ok) return keys;
-  const settings = { user: target.user, keys: keys.value, from: access.from, ...choosePolicy(access, target.access) };
-  return ok(buildSetupScript({ action: 'install', otherKeys: 'keep', ...settings }, readVersion()));
+  const settings = { user: target.user, keys: keys.value, from: access.from };
+  return ok((member) => {
+    const chosen = policies.find((each) => each.member === member);
+    if (chosen === undefined) throw new Error(`no policy was chosen for ${member}`);
+    const { groups, policy } = chosen;
+    return buildSetupScript({ action: 'install', otherKeys: 'keep', ...settings, groups, policy }, readVersion());
+  });
 }
 
 interface SetupResult {
@@ -33,7 +45,7 @@ const MAX_NOTE_LINES = 40;
 export async function setUpMembers(
   dialog: Dialog,
   members: readonly DiscoveredMember[],
-  script: string,
+  buildScript: ScriptBuilder,
 ): Promise<SetupResult> {
   const failures: Hint[] = [];
   let needsCertificate = false;
@@ -43,7 +55,7 @@ export async function setUpMembers(
       failures.push(shell.error);
       continue;
     }
-    const output = await shell.value(script);
+    const output = await shell.value(buildScript(name));
     const lines = output.stdout.toString().trimEnd().split('\n');
     const [access = '', result] = lines.slice(-2);
     if (output.code !== 0 || (result !== 'changed' && result !== 'unchanged')) {

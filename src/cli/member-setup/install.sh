@@ -3,7 +3,7 @@
 #
 # The settings above:
 #
-#   ACTION      install, remove, or update, which replaces only the program and needs no other setting
+#   ACTION      install, remove, update, which replaces only the program, or extend, which only adds ALLOW to the policy
 #   ACCOUNT     the system user that Lockstep logs in as
 #   KEYS        the public keys to authorize, one per line
 #   OTHER_KEYS  keep or remove: what happens to the account's other keys
@@ -206,12 +206,14 @@ is_policy_protected() {
   [ ! -L "$POLICY_FILE" ] && [ "$(stat -L -c '%u %A' "$POLICY_DIR" "$POLICY_FILE" | grep -c '^0 .....-..-')" = 2 ]
 }
 
+policy_lists() {
+  grep -Eq "^[[:space:]]*allow[[:space:]]+$1([[:space:]]+#.*|[[:space:]]*)\$" "$POLICY_FILE"
+}
+
 report_policy() {
   allowed=
   for group in service instances database snap packages reboot disaster; do
-    if grep -Eq "^[[:space:]]*allow[[:space:]]+${group}([[:space:]]+#.*|[[:space:]]*)\$" "$POLICY_FILE"; then
-      allowed=${allowed:+$allowed, }$group
-    fi
+    if policy_lists "$group"; then allowed=${allowed:+$allowed, }$group; fi
   done
   if [ -n "$allowed" ] && ! is_policy_protected; then
     allowed=
@@ -334,9 +336,28 @@ install_access() {
   report_policy
 }
 
-update_access() {
+require_program() {
   [ -f "$PROGRAM" ] || fail "$PROGRAM is not installed, so nothing was changed" \
-    'Check that this is the right host. To set up a new member, use lockstep member-setup without --program-only.'
+    'Check that this is the right host. To set up a new member, use lockstep member-setup CLUSTER.'
+}
+
+# Rewriting a file that others can change would put their lines into effect.
+extend_access() {
+  require_program
+  POLICY=keep
+  install_policy
+  is_policy_protected || fail "$POLICY_FILE is a link, or a user other than root can change it or its directory" \
+    "Review the file, run this, and try again: chown root $POLICY_DIR $POLICY_FILE && chmod go-w $POLICY_DIR $POLICY_FILE"
+  policy_text=$(cat "$POLICY_FILE") || fail "cannot read $POLICY_FILE" 'Fix the cause and run the script again.'
+  for group in $ALLOW; do
+    policy_lists "$group" || policy_text="$policy_text${NEWLINE}allow $group"
+  done
+  write_file "$POLICY_FILE" 644 "$policy_text"
+  report_policy
+}
+
+update_access() {
+  require_program
   write_file "$PROGRAM" 755 "$(print_program)"
   must "$PROGRAM" version
 }
@@ -361,7 +382,7 @@ remove_access() {
 
 main() {
   [ "$(id -u)" = 0 ] || fail 'this script must run as root' 'Run it with: sudo sh'
-  if [ "$ACTION" != update ] && account_exists && ! is_own_account; then
+  if [ -n "$ACCOUNT" ] && account_exists && ! is_own_account; then
     fail "the user $ACCOUNT exists and was not created by this script, so nothing was changed" \
       'Use an account of its own: pass --user lockstep-member or another unused name, and set ssh.user in clusters.yaml to it.'
   fi

@@ -15,6 +15,7 @@ import {
   chooseUser,
   listConfigChanges,
   parseAccessOptions,
+  parseGroups,
 } from './settings.ts';
 import { parseOptions } from '../shared/options.ts';
 import { readConfigured, selectCluster } from '../shared/setup.ts';
@@ -25,6 +26,7 @@ const OPTION_TYPES = {
   'public-key': 'string',
   remove: 'boolean',
   'program-only': 'boolean',
+  'add-groups': 'string',
   config: 'string',
 } as const;
 
@@ -37,6 +39,13 @@ export async function memberSetupCommand(args: readonly string[]): Promise<numbe
   if (values['program-only']) {
     if (args.length > 1) return reportUsageError(MEMBER_SETUP_ERRORS.programOnlyWith());
     return printScript({ action: 'update' }, args);
+  }
+  if (values['add-groups'] !== undefined) {
+    const groups = parseGroups(values['add-groups']);
+    if (!groups.ok) return reportUsageError(groups.error);
+    const ownWords = args.includes('--add-groups') ? 2 : 1;
+    if (args.length > ownWords) return reportUsageError(MEMBER_SETUP_ERRORS.addGroupsWith(groups.value));
+    return printScript({ action: 'extend', groups: groups.value }, args);
   }
   if (rest.length > 1) return reportUsageError(MEMBER_SETUP_ERRORS.oneCluster(usage));
   const installOption = (['access', 'allow', 'from', 'public-key'] as const).find((key) => values[key] !== undefined);

@@ -22,25 +22,28 @@ export interface InstallSettings {
 export type SetupSettings =
   | InstallSettings
   | { readonly action: 'remove'; readonly user: string }
-  | { readonly action: 'update' };
+  | { readonly action: 'update' }
+  | { readonly action: 'extend'; readonly groups: readonly StepGroup[] };
 
 const PROGRAM_END = 'END_OF_LOCKSTEP_MEMBER';
 
 /** The script is one brace group, which a shell reads to its end before it runs any of it. A truncated copy does nothing. */
 export function buildSetupScript(settings: SetupSettings, version: string): string {
+  const hasProgram = settings.action === 'install' || settings.action === 'update';
   return [
     '#!/bin/sh\n{\n',
     `# ${formatScriptHeading(version)}\n`,
     ...Object.entries(toVariables(settings)).map(([name, value]) => `${name}='${value.replaceAll("'", `'\\''`)}'\n`),
     '\n',
     readFileSync(new URL('install.sh', import.meta.url), 'utf8').replaceAll('\r\n', '\n'),
-    settings.action === 'remove' ? '' : formatProgramFunction(buildInstalledProgram({ version })),
+    hasProgram ? formatProgramFunction(buildInstalledProgram({ version })) : '',
     '\nmain </dev/null\n}\n',
   ].join('');
 }
 
 function toVariables(settings: SetupSettings): Readonly<Record<string, string>> {
   if (settings.action === 'update') return { ACTION: settings.action, ACCOUNT: '' };
+  if (settings.action === 'extend') return { ACTION: settings.action, ACCOUNT: '', ALLOW: settings.groups.join(' ') };
   const common = { ACTION: settings.action, ACCOUNT: settings.user };
   if (settings.action === 'remove') return common;
   return {

@@ -1,7 +1,7 @@
 /** Validates the options that `member-setup` and `init` share, and combines them with a cluster's configuration. */
 import { isIP } from 'node:net';
 import { err, ok, type Result } from '../../domain/common/result.ts';
-import { STEP_GROUPS, type StepGroup } from '../../domain/plan/step-groups.ts';
+import { DEFAULT_GROUPS, STEP_GROUPS, type StepGroup } from '../../domain/plan/step-groups.ts';
 import { type AccessMode, type ClusterConfig, findLoginUser } from '../../domain/observation/cluster-config.ts';
 import { MEMBER_SETUP_ERRORS } from '../../messages/cli/member-setup.ts';
 import type { Hint } from '../../messages/hint.ts';
@@ -9,9 +9,6 @@ import type { InstallSettings } from './script.ts';
 
 /** Not `lockstep`: that is the service's own user, which can read the private key if the service runs on a member. */
 export const DEFAULT_USER = 'lockstep-member';
-
-/** The groups that interrupt instances or hosts must be allowed explicitly. */
-const DEFAULT_GROUPS = STEP_GROUPS.filter((group) => !['instances', 'packages', 'reboot', 'disaster'].includes(group));
 
 /** The name becomes part of a file name in sudoers.d, where sudo ignores names with a dot. */
 const USER_NAME = /^[a-z_][a-z0-9_-]{0,31}$/;
@@ -47,7 +44,7 @@ function isUsableName(user: string): boolean {
   return USER_NAME.test(user) && user !== 'root';
 }
 
-function parseGroups(text: string): Result<readonly StepGroup[], Hint> {
+export function parseGroups(text: string): Result<readonly StepGroup[], Hint> {
   if (text === 'all') return ok(STEP_GROUPS);
   const names = text.split(',').map((name) => name.trim());
   const unknown = names.find((name) => !STEP_GROUPS.some((group) => group === name));

@@ -7,6 +7,9 @@ import type { StepKind } from './step-kinds.ts';
 export const STEP_GROUPS = ['service', 'instances', 'database', 'snap', 'packages', 'reboot', 'disaster'] as const;
 export type StepGroup = (typeof STEP_GROUPS)[number];
 
+/** The groups that amount to root access, or that interrupt instances or hosts, must be allowed explicitly. */
+export const DEFAULT_GROUPS: readonly StepGroup[] = ['service', 'database'];
+
 /**
  * `any` marks what every run needs, such as locks and backups. It is allowed as soon as one group is. A member
  * with Debian packages requires `packages` wherever this table has `snap`.

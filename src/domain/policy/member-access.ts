@@ -7,11 +7,13 @@ import { GROUP_BY_STEP, STEP_GROUPS, type StepGroup } from '../plan/step-groups.
 import type { StepKind } from '../plan/step-kinds.ts';
 import type { AccessProblem } from '../plan/member-access.ts';
 import type { ClusterConfig } from '../observation/cluster-config.ts';
-import type { ClusterObservation, MemberObservation, ProgramFacts } from '../observation/observation.ts';
+import type { ClusterObservation, MemberFacts, MemberObservation, ProgramFacts } from '../observation/observation.ts';
 import { groupBy } from '../common/group-by.ts';
 import { findClusterPackaging, getPackaging, type HasPackaging, storePackaging } from '../observation/packaging.ts';
 
-export type ClusterAccess = Pick<ClusterConfig, 'name' | 'ssh'>;
+export type ClusterAccess = Pick<ClusterConfig, 'name' | 'ssh' | 'members'>;
+
+type Host = Pick<MemberObservation, 'host' | 'port'>;
 
 export interface MemberStep {
   readonly member: MemberName;
@@ -31,6 +33,11 @@ export function listAllowedGroups({ groups }: ProgramFacts): readonly StepGroup[
 export function acceptsGroup({ facts }: MemberObservation, group: StepGroup): boolean {
   const needed = toMemberGroup(group, facts ?? {});
   return facts?.program?.isCurrent === true && listAllowedGroups(facts.program).some((one) => one === needed);
+}
+
+/** Whether a member is known not to allow the group. With shell access, it has no policy and refuses none. */
+export function refusesGroup({ program }: Pick<MemberFacts, 'program'>, group: StepGroup): boolean {
+  return program?.groups?.includes(group) === false;
 }
 
 /** Whether the disk is known to have no room for a lock file. */
@@ -55,11 +62,15 @@ function toMemberGroup(group: StepGroup | 'any', owner: HasPackaging): StepGroup
 }
 
 export function buildReadOnlyProblem(
-  { name }: ClusterAccess,
+  { name, members }: ClusterAccess,
   steps: readonly MemberStep[],
   owner: HasPackaging,
 ): AccessProblem<'read-only'> {
-  return { of: 'read-only', cluster: name, groups: listNeededGroups(steps, owner) };
+  return { of: 'read-only', cluster: name, groups: listNeededGroups(steps, owner), hosts: members.map(toHost) };
+}
+
+function toHost({ host, port }: Host): Host {
+  return { host, port };
 }
 
 /**
@@ -126,7 +137,7 @@ function findDiskProblems(
 }
 
 function findGroupProblems(
-  { name: cluster }: ClusterAccess,
+  { name: cluster, members: configured }: ClusterAccess,
   members: readonly { readonly member: MemberName; readonly program: ProgramFacts }[],
   steps: readonly MemberStep[],
   owner: HasPackaging,
@@ -142,6 +153,8 @@ function findGroupProblems(
     ({ missing }) => missing.join(),
   );
   const unlockable = memberNames(policies.filter(({ allowed, missing }) => allowed.length + missing.length === 0));
+  const listHosts = (names: readonly MemberName[]): readonly Host[] =>
+    configured.filter(({ name }) => names.includes(name)).map(toHost);
   // Suggest a group that the run needs elsewhere, so that all members can get the same policy.
   const [group = STEP_GROUPS[0]] = listNeededGroups(steps, owner);
   return [
@@ -150,10 +163,13 @@ function findGroupProblems(
         of: 'groups-missing',
         cluster,
         members: memberNames(same),
+        hosts: listHosts(memberNames(same)),
         groups: same[0]?.missing ?? [],
       }),
     ),
-    ...(unlockable.length === 0 ? [] : [{ of: 'no-group', cluster, members: unlockable, group } as const]),
+    ...(unlockable.length === 0
+      ? []
+      : [{ of: 'no-group', cluster, members: unlockable, hosts: listHosts(unlockable), group } as const]),
   ];
 }
 

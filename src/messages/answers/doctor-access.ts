@@ -1,14 +1,14 @@
 /** Text of the `doctor` checks of how Lockstep reaches a cluster: SSH, root, the access mode and the member list. */
 import { assertNever } from '../../domain/common/assert-never.ts';
-import type { StepGroup } from '../../domain/plan/step-groups.ts';
+import { DEFAULT_GROUPS, type StepGroup } from '../../domain/plan/step-groups.ts';
 import type { FindingData } from '../../domain/finding/finding-kinds.ts';
 import type { ClusterConfig, Member } from '../../domain/observation/cluster-config.ts';
 import type { FailedReach } from '../../domain/observation/observation.ts';
 import { formatMismatches, formatMissingMembersYaml } from '../../advice/shared/inventory-mismatches.ts';
 import { listAll } from '../../text/grammar.ts';
-import { formatPolicyLines, formatRestartAfterUpdate, formatSetupCommand, POLICY_PATH } from '../member-access.ts';
+import { formatRestartAfterUpdate, formatSetupCommand, POLICY_PATH } from '../member-access.ts';
 import { formatProbeHarm, PROGRAM_PATH } from '../../text/member-program.ts';
-import { formatProgramUpdate } from '../../text/shell-commands.ts';
+import { formatAddGroups, formatProgramUpdate } from '../../text/shell-commands.ts';
 import { formatSshCommand } from '../ssh/command.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
 import { toSingleLine } from '../../domain/common/truncate.ts';
@@ -145,14 +145,15 @@ export function formatAccess({ ssh }: ClusterConfig, groups: readonly StepGroup[
 export function describeUnexpectedGroups({ cluster, member }: CheckedMember, groups: readonly StepGroup[]): CheckText {
   return {
     detail: `${cluster.name} is configured as read-only, but ${member.name} allows ${listAll(groups)}, so Lockstep's key can make changes there.`,
-    next: `Remove ${formatPolicyLines(groups)} from ${POLICY_PATH} on ${member.name}, or set ssh.access: restricted.`,
+    next: `Remove ${listAll(groups.map((group) => `"allow ${group}"`))} from ${POLICY_PATH} on ${member.name}, or set ssh.access: restricted.`,
   };
 }
 
 export function describeNoGroups({ cluster, member }: CheckedMember): CheckText {
   return {
     detail: `${cluster.name} is configured as restricted, but ${member.name} allows no step group, so no run can start.`,
-    next: `Add ${formatPolicyLines([])} to ${POLICY_PATH} on ${member.name}, or set ssh.access: read-only. The file is ignored if a user other than root can change it.`,
+    next: `Allow step groups on ${member.name}, or set ssh.access: read-only. ${POLICY_PATH} is ignored if a user other than root can change it.`,
+    command: formatAddGroups(DEFAULT_GROUPS, [member]),
   };
 }
 

@@ -1,7 +1,7 @@
 /** Text of `lockstep init`. */
+import { groupBy } from '../../domain/common/group-by.ts';
 import { inflect, listAll, plural } from '../../text/grammar.ts';
 import type { Hint } from '../hint.ts';
-import { POLICY_PATH } from '../member-access.ts';
 import { PROGRAM_PATH } from '../../text/member-program.ts';
 
 export const INIT_ERRORS = {
@@ -163,19 +163,30 @@ interface PlanSummary {
   readonly newFiles: readonly string[];
   /** The path of the configuration if it already exists. */
   readonly keptConfig: string | null;
-  readonly members: readonly string[];
+  readonly members: readonly PlannedMember[];
   readonly user: string;
+}
+
+interface PlannedMember {
+  readonly name: string;
+  /** The step groups that the member allows after the setup. */
   readonly groups: readonly string[];
-  readonly policy: 'keep' | 'replace';
+}
+
+/** All of `members` allow the same groups. */
+function formatPlannedAccess(members: readonly PlannedMember[]): string {
+  const groups = members[0]?.groups ?? [];
+  const restricted = `restricted to the step ${inflect(groups.length, 'group', 'groups')} ${listAll(groups)}`;
+  return `  Access on ${listAll(members.map(({ name }) => name))}: ${groups.length === 0 ? 'read-only' : restricted}.`;
 }
 
 export const INIT_MESSAGES = {
-  plan: ({ name, newFiles, keptConfig, members, user, groups, policy }: PlanSummary): readonly string[] => [
+  plan: ({ name, newFiles, keptConfig, members, user }: PlanSummary): readonly string[] => [
     `Plan for the cluster "${name}":`,
     ...(keptConfig === null ? [] : [`  Keep ${keptConfig} and its key.`]),
     ...(newFiles.length === 0 ? [] : [`  Create ${listAll(newFiles)} on this host.`]),
-    `  On ${listAll(members)}, set up the user ${user}, whose key and sudo rule allow only ${PROGRAM_PATH}.`,
-    `  Access: ${groups.length === 0 ? 'read-only' : `restricted to the step ${inflect(groups.length, 'group', 'groups')} ${listAll(groups)}`}${policy === 'keep' ? `, unless a member already has ${POLICY_PATH}` : ''}.`,
+    `  On ${listAll(members.map((member) => member.name))}, set up the user ${user}, whose key and sudo rule allow only ${PROGRAM_PATH}.`,
+    ...groupBy(members, ({ groups }) => groups.join()).map(formatPlannedAccess),
     '  The cluster is not changed or restarted.',
   ],
   dryRun: () => 'This was a dry run. Nothing was changed.',

@@ -32,7 +32,7 @@ export const MANUAL = {
       '--name': 'The name of the cluster in Lockstep. Default: lxd.',
       '--access': 'The access mode. Default: read-only.',
       '--allow':
-        'The step groups that restricted access allows, separated by commas, or "all". Default: all except instances, packages, reboot and disaster.',
+        'The step groups that restricted access allows, separated by commas, or "all". Default: those of the existing members, or else service and database.',
       '--user': "Lockstep's account on the members. Default: lockstep-member.",
       '--from': 'The addresses or networks from which the key may log in, separated by commas.',
       '--jump': 'Jump hosts, as for ssh -J.',
@@ -166,17 +166,18 @@ export const MANUAL = {
   },
   'member-setup': {
     usage:
-      '[CLUSTER] [--access read-only|restricted] [--allow GROUPS] [--user NAME] [--from ADDRESSES] [--public-key FILE] [--program-only] [--remove] [--config FILE]',
+      '[CLUSTER] [--access read-only|restricted] [--allow GROUPS] [--user NAME] [--from ADDRESSES] [--public-key FILE] [--program-only] [--add-groups GROUPS] [--remove] [--config FILE]',
     brief: 'Print the script that sets up access on a member.',
     more: "Run the script as root on each member. It installs or updates Lockstep's user, key, sudo rule and program.",
     options: {
       '--access': "The access mode. Default: the cluster's ssh.access.",
       '--allow':
-        'The step groups that restricted access allows, separated by commas, or "all". Default: all except instances, packages, reboot and disaster. A member keeps its current groups unless --allow or --access is given.',
+        'The step groups that restricted access allows, separated by commas, or "all". Default: service and database. A member keeps its current groups unless --allow or --access is given.',
       '--user': "Lockstep's account on the member. Default: the cluster's ssh.user.",
       '--from': 'The addresses or networks from which the key may log in, separated by commas, or "any".',
       '--public-key': 'Authorize exactly the keys in this file and revoke all others. Default: add the configured key.',
       '--program-only': 'Print the script that only updates the program. It needs no configuration and changes no key.',
+      '--add-groups': 'Print the script that only allows these step groups too. It needs no configuration.',
       '--remove': "Print the script that removes Lockstep's access.",
     },
   },

@@ -16,6 +16,10 @@ export const MEMBER_SETUP_ERRORS = {
     text: '--program-only prints the same script for every member of every cluster, so it takes no other argument.',
     next: 'lockstep member-setup --program-only',
   }),
+  addGroupsWith: (groups: readonly string[]): Hint => ({
+    text: '--add-groups prints the same script for every member of every cluster, so it takes no other argument.',
+    next: `lockstep member-setup --add-groups ${groups.join(',')}`,
+  }),
   invalidAccess: (typed: string): Hint => ({
     text:
       typed === 'shell'
@@ -29,7 +33,7 @@ export const MEMBER_SETUP_ERRORS = {
   }),
   unknownGroup: (typed: string, groups: readonly string[]): Hint => ({
     text: `Unknown step group ${JSON.stringify(typed)}.`,
-    next: `Use --allow all, or any of these separated by commas: ${groups.join(',')}`,
+    next: `Use "all", or any of these separated by commas: ${groups.join(',')}`,
   }),
   invalidUser: (typed: string, suggestion: string): Hint => ({
     text:

@@ -2,7 +2,7 @@
 import { formatProgramUpdate } from '../../text/shell-commands.ts';
 import { toDisplayName } from '../../domain/common/person.ts';
 import type { Rejection, StepNote } from '../../domain/timeline/run-details.ts';
-import { formatSetupCommand, POLICY_PATH } from '../member-access.ts';
+import { formatAddReportedGroup, formatSetupCommand } from '../member-access.ts';
 import { formatDuration } from '../../text/time.ts';
 import { formatUnknownCode } from '../../text/unknown-code.ts';
 import { explainStepReason } from './reasons.ts';
@@ -78,8 +78,8 @@ export function formatRejection(rejection: Rejection): string {
   switch (rejection.reason) {
     case 'not-allowed':
       return rejection.group === null
-        ? `no step group is allowed there. Add a line "allow GROUP" to ${POLICY_PATH} for each group that the plan needs`
-        : `the member does not allow the step group "${rejection.group}". Add the line "allow ${rejection.group}" to ${POLICY_PATH} there`;
+        ? `no step group is allowed there. Allow those that the plan needs with "${formatAddReportedGroup(null)}"`
+        : `the member does not allow the step group "${rejection.group}". Allow it with "${formatAddReportedGroup(rejection.group)}"`;
     case 'outdated':
       return `lockstep-member is not the version that was approved. ${UPDATE_HINT}`;
     case 'unknown-command':

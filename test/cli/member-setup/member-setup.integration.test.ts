@@ -49,12 +49,12 @@ async function run(line: string) {
 
 test.each([
   ['watched', { ACCOUNT: 'monitor', ALLOW: '', POLICY: 'keep', OTHER_KEYS: 'keep', FROM: '' }],
-  ['prod', { ACCOUNT: 'lockstep-member', ALLOW: 'service database snap', POLICY: 'keep' }],
+  ['prod', { ACCOUNT: 'lockstep-member', ALLOW: 'service database', POLICY: 'keep' }],
   ['prod --allow snap,service', { ALLOW: 'service snap', POLICY: 'replace' }],
   ['prod --allow all', { ALLOW: 'service instances database snap packages reboot disaster' }],
   ['prod --access read-only', { ALLOW: '', POLICY: 'replace' }],
   ['prod --from 10.0.0.5,10.1.0.0/16,fd00::/8,::1/128', { FROM: '10.0.0.5,10.1.0.0/16,fd00::/8,::1/128' }],
-  ['old --access restricted', { ACCOUNT: 'lockstep-member', ALLOW: 'service database snap' }],
+  ['old --access restricted', { ACCOUNT: 'lockstep-member', ALLOW: 'service database' }],
   ['mixed --user b', { ACCOUNT: 'b' }],
   ['--public-key ./key.pub', { ACCOUNT: 'lockstep-member', ALLOW: '', POLICY: 'keep', OTHER_KEYS: 'remove' }],
 ])('member-setup %s', async (line, expected) => {
@@ -72,6 +72,13 @@ test.each([
 ])('member-setup %s removes the user %s', async (line, user) => {
   expect((await run(line)).settings).toEqual({ ACTION: 'remove', ACCOUNT: user });
 });
+
+test.each(['--add-groups snap,reboot', '--add-groups=reboot,snap'])(
+  'member-setup %s needs no configuration',
+  async (line) => {
+    expect((await run(line)).settings).toEqual({ ACTION: 'extend', ACCOUNT: '', ALLOW: 'snap reboot' });
+  },
+);
 
 test('names the settings that a migrating cluster needs, and is otherwise silent', async () => {
   expect((await run('old --allow all')).stderr).toMatch(/ssh\.access: restricted.*ssh\.user: lockstep-member/);
@@ -96,6 +103,8 @@ test.each([
   ['prod --access read-only --allow snap', '--allow'],
   ['prod --allow snap,', 'service,instances,database,snap'],
   ['prod --remove --allow snap', '--remove'],
+  ['prod --add-groups snap', 'takes no other argument'],
+  ['--add-groups snaps', 'Unknown step group'],
   ['prod --user root', '--user lockstep-member'],
   ["prod --user a';id;'", '--user lockstep-member'],
   ['prod --user a.b', '--user lockstep-member'],

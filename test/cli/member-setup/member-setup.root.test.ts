@@ -106,7 +106,7 @@ test('works where sudo requires a terminal', () => {
 test('a second run changes nothing, and --remove restores the original state', () => {
   setUp('restricted');
   const installed = runShell(LIST_STATE);
-  expect(setUp('restricted')).toEqual(['access: restricted (service, database, snap)', 'unchanged']);
+  expect(setUp('restricted')).toEqual(['access: restricted (service, database)', 'unchanged']);
   expect(runShell(LIST_STATE)).toBe(installed);
   runShell('mkdir -p /var/snap/lxd/common/lockstep/r000001');
   expect(setUp('restricted', '--remove').at(-1)).toBe('changed');
@@ -137,6 +137,28 @@ test('an update repairs the files and keeps the policy, unless an option replace
   setUp('restricted', '--access', 'read-only');
   expect(readAllowed()).toEqual([]);
   expect(listWarnings(setUp('restricted'))).toEqual(['policy-kept']);
+});
+
+describe('--add-groups', () => {
+  const addGroups = (groups: string): ReturnType<IsolatedSystem['exec']> =>
+    system.exec(`${process.execPath} ${CLI} member-setup --add-groups ${groups} | sh`);
+
+  test('keeps the groups and comments of a file that was edited by hand', () => {
+    setUp('restricted');
+    runShell(`printf '# ticket 7\\nallow reboot' > ${POLICY_FILE}`);
+    expect(addGroups('snap,reboot').said).toMatch(/access: restricted \(snap, reboot\)\nchanged\n$/);
+    expect(runShell(`cat ${POLICY_FILE}`)).toBe('# ticket 7\nallow reboot\nallow snap\n');
+    expect(addGroups('snap').said).toMatch(/\nunchanged\n$/);
+  });
+
+  test('changes nothing on a host that is not set up, or in a file that others can change', () => {
+    expect(addGroups('snap').code).toBe(1);
+    runShell('test ! -e /etc/lockstep');
+    setUp('read-only');
+    runShell(`chmod 666 ${POLICY_FILE}; echo allow disaster >> ${POLICY_FILE}`);
+    expect(addGroups('snap').code).toBe(1);
+    expect(runShell(`stat -c %a ${POLICY_FILE}`)).toBe('666\n');
+  });
 });
 
 test("keeps another installation's key, and revokes it only with --public-key", () => {

@@ -8,6 +8,7 @@
 import { spawnSync } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
+import { buildSetupScript } from '../../../src/cli/member-setup/script.ts';
 import type { StepGroup } from '../../../src/domain/plan/step-groups.ts';
 import type { Strategy } from '../../../src/domain/common/strategy-names.ts';
 import { type Lab, startLab } from '../../tools/lab/lab.ts';
@@ -219,7 +220,7 @@ describe('strategies in restricted mode', () => {
 });
 
 describe('a member that does not allow the run', () => {
-  test('is named before approval with the line to add, and that line is enough', async () => {
+  test('is named before approval with the command that allows the group, and its script is enough', async () => {
     await begin('downgraded-all', 'openssh', ['database']);
     await setUpAccess(lab, 'restricted', { groups: ['snap'], members: ['m2'] });
     const refused = await runConsole(asUser('alice', 'recover lab', 'runs'));
@@ -227,11 +228,9 @@ describe('a member that does not allow the run', () => {
     expect(requireLastData(refused, 'runs').runs).toEqual([]);
     expect(await listLockstepFiles(lab)).toEqual([]);
 
-    const advice =
-      /"(allow .+?)".*?(\/etc\/\S+\.conf).*?\b(m\d)\b/.exec(requireLastData(refused, 'refusal').next) ?? [];
-    const [, line, path, member = ''] = advice;
-    expect([line, path, member]).toEqual(['allow database', POLICY_FILE, 'm2']);
-    await lab.must(member, `echo '${line}' >> ${path}`);
+    expect(requireLastData(refused, 'refusal').next).toContain('on m2: lockstep member-setup --add-groups database |');
+    await lab.runOnDisk('m2', buildSetupScript({ action: 'extend', groups: ['database'] }, '9.9.9'));
+    expect(await lab.must('m2', `sed -n 's/^allow //p' ${POLICY_FILE} | xargs`)).toBe('snap database');
     await expectSucceeded(await runConsole(asUser('alice', 'recover lab', ...APPROVE)), 'patch-in-place', '501');
   });
 
@@ -240,7 +239,7 @@ describe('a member that does not allow the run', () => {
       fault: 'the group is removed',
       client: 'node-ssh',
       command: `sed -i 's/^allow database$/allow snap/' ${POLICY_FILE}`,
-      advice: 'allow database',
+      advice: '--add-groups database',
     },
     {
       fault: 'the program is outdated',

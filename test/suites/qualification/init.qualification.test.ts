@@ -109,7 +109,7 @@ test('sets up the others if a member is down or has a changed key, and completes
 test('a new member is a warning, and its steps lead to a healthy cluster', async () => {
   workstation.trustMembers();
   await lab.partition('m3');
-  await expectExit(1, workstation.run(INIT));
+  await expectExit(1, workstation.run(`${INIT} --allow database`));
   await lab.heal('m3');
   await waitUntilSettled(lab);
   await workstation.run("sed -i '/name: m3/d' clusters.yaml");
@@ -119,6 +119,7 @@ test('a new member is a warning, and its steps lead to a healthy cluster', async
   const [entry] = /- \{name: m3.*\}/.exec(card) ?? [card];
   await workstation.run(`${init.replace('init ', 'init admin@')} --yes --accept-new-host-keys`);
   expect(await listSetUpMembers(lab), card).toEqual(MEMBERS);
+  expect(await lab.must('m3', "sed -n 's/^allow //p' /etc/lockstep/member.conf | xargs")).toBe('database');
   await workstation.run(`sed -i '/name: m2/a\\      ${entry}' clusters.yaml`);
   await expectExit(0, workstation.run('lockstep status'));
 });

@@ -85,6 +85,8 @@ test('one command leads from an empty directory to the status, and the other sec
   expect(await succeed(workstation.run(requireBlock('update')))).toMatch(/^changed\n$/m);
   expect(await succeed(workstation.run(requireBlock('update')))).toMatch(/^unchanged\n$/m);
   expect(await succeed(workstation.run(requireBlock('program')))).toMatch(/^unchanged\n$/m);
+  expect(await readPolicy('m1')).toBe('service database');
+  await succeed(workstation.run(requireBlock('groups')));
   expect(await readPolicy('m1')).toBe('service database snap');
 
   await succeed(workstation.run('cp prod.key old.key'));

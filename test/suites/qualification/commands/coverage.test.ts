@@ -117,6 +117,8 @@ describe('a command line with sudo', () => {
     'messages/cli/member-setup.ts',
     'messages/answers/doctor-access.ts',
     'messages/member-access.ts',
+    // For Lockstep's own host.
+    'messages/configuration/locations.ts',
   ];
 
   test('is built only in the files of the printed commands', () => {
