@@ -6,6 +6,7 @@
 import type { StepParams } from '../../domain/plan/step-kinds.ts';
 import type { InstanceImpactParams } from '../../domain/plan/plan-params.ts';
 import type { PlanEffects } from '../../domain/plan/effects.ts';
+import { refusesGroup } from '../../domain/policy/member-access.ts';
 import { guardStopScript } from '../shared/guard-health.ts';
 import { listRunningInstanceCounts, buildCommonWarnings, buildPatchEffects } from '../shared/effects.ts';
 import { guardSelfHealing, findPatchBlockers } from './guard-patch.ts';
@@ -36,7 +37,8 @@ const STOP_PLAIN_TIMEOUT_S = 620;
 function buildStopPatchStartStages(context: PlannerContext): readonly StageDraft[] {
   const run = getPlanRunId(context);
   const patch = requirePatchParams(context, 600);
-  const unheld = context.reached.filter(({ facts }) => facts.snap?.held === false);
+  // The hold is a precaution, which must not keep a member without the group `snap` from being repaired.
+  const unheld = context.reached.filter(({ facts }) => facts.snap?.held === false && !refusesGroup(facts, 'snap'));
   return withHealingDisabled(context, [
     { members: unheld, paramsFor: () => ({ kind: 'hold-refreshes' }) },
     {
