@@ -77,7 +77,7 @@ function formatAccessFix(problem: AccessProblem): string {
   const groups = listMissingGroups(problem);
   switch (problem.of) {
     case 'read-only':
-      return `Allow changes on every member: ${formatAddGroups(groups.length === 0 ? DEFAULT_GROUPS : groups, problem.hosts)}. Set ssh.access: restricted in clusters.yaml and reload.`;
+      return `Allow changes: ${formatAddGroups(groups.length === 0 ? DEFAULT_GROUPS : groups, problem.hosts)}. Set ssh.access: restricted and reload.`;
     case 'program-outdated':
     case 'program-unreported':
       return `Update lockstep-member on ${listAll(problem.members)}: ${formatProgramUpdate()}.`;
@@ -85,7 +85,7 @@ function formatAccessFix(problem: AccessProblem): string {
       return `Free up disk space on ${listAll(problem.members)}, or repair the file system.`;
     case 'groups-missing':
     case 'no-group':
-      return `Allow ${listAll(groups.map((group) => `"${group}"`))} on ${listAll(problem.members)}: ${formatAddGroups(groups, problem.hosts)}.`;
+      return `Allow the ${inflect(groups.length, 'group', 'groups')}: ${formatAddGroups(groups, problem.hosts)}.`;
     default:
       return assertNever(problem);
   }

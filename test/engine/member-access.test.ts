@@ -17,7 +17,12 @@ function restartWith(fixture: EngineFixture, access, m2 = {}) {
 
 const DENIALS = [
   ['the cluster is read-only', 'read-only', {}, 'ssh.access: restricted'],
-  ['a group was removed', 'restricted', { groups: ['snap'] }, 'on m2: lockstep member-setup --add-groups database |'],
+  [
+    'a group was removed',
+    'restricted',
+    { groups: ['snap'] },
+    'lockstep member-setup --add-groups database | ssh 10.0.0.2 ',
+  ],
   ['the program is outdated', 'restricted', { isCurrent: false }, 'lockstep member-setup --program-only'],
   ['the program is unreported', 'restricted', null, 'lockstep member-setup --program-only'],
 ] as const;

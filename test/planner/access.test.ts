@@ -82,7 +82,7 @@ describe('restricted access', () => {
     const { refusal } = plan(withProgram(downgradedAll(), { groups: ['snap'] }, { m2: { groups: ['database'] } }));
     expect(refusal.reasons.map(({ code }) => code)).toEqual(['group-not-allowed']);
     expect(refusal.next).toBe(
-      'Allow "database" on m1 and m3: for host in 10.0.0.1 10.0.0.3; do lockstep member-setup --add-groups database | ssh "$host" sudo sh; done. Then run: /lxd recover prod',
+      'Allow the group: for host in 10.0.0.1 10.0.0.3; do lockstep member-setup --add-groups database | ssh "$host" sudo sh; done. Then run: /lxd recover prod',
     );
   });
 
@@ -95,9 +95,7 @@ describe('restricted access', () => {
 
   test('gives one instruction for all members that lack the same line', () => {
     const { refusal } = plan(withProgram(revertedWhileOnline(), { groups: [] }), { strategy: 'sql-live' });
-    expect(refusal.next).toMatch(
-      /^Allow "database" on m1, m2 and m3: for host in \S+ \S+ \S+; [^.]+\. Then .* --strategy sql-live$/,
-    );
+    expect(refusal.next).toMatch(/^Allow the group: for host in \S+ \S+ \S+; [^.]+\. Then .* --strategy sql-live$/);
   });
 
   test.each([

@@ -228,7 +228,9 @@ describe('a member that does not allow the run', () => {
     expect(requireLastData(refused, 'runs').runs).toEqual([]);
     expect(await listLockstepFiles(lab)).toEqual([]);
 
-    expect(requireLastData(refused, 'refusal').next).toContain('on m2: lockstep member-setup --add-groups database |');
+    const { reasons, next } = requireLastData(refused, 'refusal');
+    expect(reasons[0].text).toMatch(/^m2 does not allow/);
+    expect(next).toContain(': lockstep member-setup --add-groups database | ssh ');
     await lab.runOnDisk('m2', buildSetupScript({ action: 'extend', groups: ['database'] }, '9.9.9'));
     expect(await lab.must('m2', `sed -n 's/^allow //p' ${POLICY_FILE} | xargs`)).toBe('snap database');
     await expectSucceeded(await runConsole(asUser('alice', 'recover lab', ...APPROVE)), 'patch-in-place', '501');
