@@ -31,13 +31,12 @@ clusters:
       slack: C0123456789
       discord: "112233445566778899"
     notify: [slack:group:S01ONCALL]     # optional: who is @-mentioned when an incident opens
-    # Without roles, everyone has read access and no one can make changes.
+    # Without roles, the channel has read access and no one can make changes.
     # ID formats: slack:U…, slack:group:S…, discord:ID, discord:role:ID, console:LOGIN, "*", or a name from people
     roles:
-      viewers: ["*"]
       operators: [console:alice, slack:U01ALICE]
       approvers: [console:bob, slack:group:S01ONCALL, discord:role:42]
-    guests: false                       # default; whether "*" includes users of other workspaces in Slack Connect
+    guests: false                       # default; whether "*" includes users of other organizations in Slack Connect
     approvals:                          # optional; these are the defaults
       required: 1                       # number of distinct approvers
       allowRequester: false             # whether requesters can approve their own runs

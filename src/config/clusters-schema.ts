@@ -82,10 +82,10 @@ const MEMBER: z.ZodType<MemberEntry> = scalarOr<MemberEntry>(
   section({ name: MEMBER_NAME, host: HOST, port: PORT.exactOptional(), user: textAs(parseUser).exactOptional() }),
 );
 
-/** By default, everyone has read access and no one can make changes. */
+/** By default, the cluster's channel has read access and no one can make changes. */
 function rolesSchema(principals: z.ZodType<readonly string[]>): z.ZodType<Roles> {
   return section({
-    viewers: principals.default(['*']),
+    viewers: principals.exactOptional(),
     operators: principals.default([]),
     approvers: principals.default([]),
   });

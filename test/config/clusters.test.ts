@@ -12,7 +12,7 @@ describe('clusters.yaml', () => {
     expect(cluster).toMatchObject({
       description: null,
       channels: { slack: null, discord: null },
-      roles: { viewers: ['*'], operators: ['console:alice'], approvers: ['console:bob'] },
+      roles: { operators: ['console:alice'], approvers: ['console:bob'] },
       approvals: { required: 1, allowRequester: false, expiresMs: 900_000, console: true, breakGlass: [] },
       changeWindow: null,
       backups: { keep: 5, olderThanMs: 2_592_000_000 },
@@ -37,7 +37,7 @@ describe('clusters.yaml', () => {
 
   test('lets everyone view and no one make changes if roles is omitted', () => {
     const [cluster] = requireConfig({ yaml: goodYaml({ 11: '', 12: '', 13: '' }) }).clusters;
-    expect(cluster?.roles).toEqual({ viewers: ['*'], operators: [], approvers: [] });
+    expect(cluster?.roles).toEqual({ operators: [], approvers: [] });
   });
 
   test('reports five separate mistakes, each at its line', () => {

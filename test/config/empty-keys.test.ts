@@ -22,7 +22,7 @@ test('an empty key that restricts access or names a channel is an error that say
   const result = load({ yaml: COMMENTED_OUT });
   expect(result.ok ? [] : result.error.map(({ line, text, next }) => `${line} ${text} ${next}`)).toEqual([
     expect.stringMatching(/^7 slack is empty: .*# as a comment.*channel ID/),
-    expect.stringMatching(/^9 viewers is empty: .*# as a comment.*\[\].*everyone read access/),
+    expect.stringMatching(/^9 viewers is empty: .*# as a comment.*\[\].*channel read access/),
     expect.stringMatching(/^12 changeWindow is empty: .*# as a comment.*from: and to:.*at any time/),
   ]);
 });

@@ -32,7 +32,6 @@ test('the example clusters.yaml is valid and uses every section', () => {
       channels: { slack: 'C0123456789', discord: '112233445566778899' },
       notify: ['slack:group:S01ONCALL'],
       roles: {
-        viewers: ['*'],
         operators: ['console:alice', 'slack:U01ALICE'],
         approvers: ['console:bob', 'slack:group:S01ONCALL', 'discord:role:42'],
       },

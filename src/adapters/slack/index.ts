@@ -107,5 +107,5 @@ export function createSlackChat(options: SlackChatOptions): ChatAdapter {
 }
 
 function listPrincipals({ roles, approvals }: ClusterConfig): readonly string[] {
-  return [...roles.viewers, ...roles.operators, ...roles.approvers, ...approvals.breakGlass];
+  return [...(roles.viewers ?? []), ...roles.operators, ...roles.approvers, ...approvals.breakGlass];
 }

@@ -22,6 +22,8 @@ export interface Person {
    * only if the cluster allows guests.
    */
   readonly isGuest?: true;
+  /** The channel in which the user is acting, or the parent of their thread. Absent elsewhere, as on the Home tab. */
+  readonly channel?: string;
 }
 
 export function toPrincipal(person: Person): string {

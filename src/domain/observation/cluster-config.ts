@@ -68,7 +68,8 @@ export function findLoginUser(target: {
 }
 
 export interface Roles {
-  readonly viewers: readonly string[];
+  /** If absent, everyone may view the cluster in its own channel and at the console. */
+  readonly viewers?: readonly string[];
   readonly operators: readonly string[];
   readonly approvers: readonly string[];
 }

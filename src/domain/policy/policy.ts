@@ -3,8 +3,8 @@
  * configuration. Covers roles, the four-eyes rule, console approvals and break-glass. The maintenance window and expiry
  * have separate checks.
  *
- * Operators and approvers can also view. If roles are omitted, the configuration makes everyone a viewer and grants
- * nothing else, so the cluster is read-only.
+ * Operators and approvers can also view. If roles are omitted, the cluster is read-only, and can be viewed only in its
+ * own channel and at the console.
  */
 import type { RefusalCode } from '../finding/refusal-codes.ts';
 import { assertNever } from '../common/assert-never.ts';
@@ -46,8 +46,13 @@ export type AuthorizationResult =
 const ALLOWED: AuthorizationResult = { allowed: true };
 
 export function mayView(person: Person, cluster: ClusterConfig): boolean {
-  const { viewers, operators, approvers } = cluster.roles;
+  const { viewers = listDefaultViewers(person, cluster), operators, approvers } = cluster.roles;
   return isListed(cluster, person, [...viewers, ...operators, ...approvers, ...cluster.approvals.breakGlass]);
+}
+
+/** The users of the cluster's channel see its cards anyway, and those of the console can read the data directory. */
+function listDefaultViewers({ platform, channel }: Person, { channels }: ClusterConfig): readonly string[] {
+  return platform === 'console' || channels[platform] === channel ? ['*'] : [];
 }
 
 export function authorize(request: AuthorizationRequest): AuthorizationResult {

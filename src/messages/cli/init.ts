@@ -223,7 +223,7 @@ export const CONFIG_COMMENTS = {
   watch: '"lockstep start" probes the cluster at this interval, and opens incidents.',
   alerts: 'Alerts need a channel, or LOCKSTEP_WEBHOOK_URL. They mention the people in notify.',
   roles: (access: string): readonly string[] => [
-    'Without roles, everyone has read access and no one can make changes. To allow recoveries and upgrades,',
+    'Without roles, the channel has read access and no one can make changes. To allow recoveries and upgrades,',
     'name who requests and who approves them (console:NAME, slack:USER-ID or discord:USER-ID).',
     ...(access === 'read-only'
       ? ['Also run "lockstep init" again with --access restricted, and set "access: restricted" above.']

@@ -84,7 +84,6 @@ ${members.join('')}    ssh:
       ${access === 'shell' ? 'sudo: true' : `access: ${access}`}
       timeout: 3s
     roles:
-      viewers: ["*"]
       operators: [${['console:alice', ...currentUser].join(', ')}]
       approvers: [console:bob]
     approvals: {breakGlass: [console:carol]}
