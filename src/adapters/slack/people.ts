@@ -1,10 +1,11 @@
 /**
  * Resolves a Slack user to a `Person`: the display name, membership in the user groups named in clusters.yaml, and
- * whether the user is a Slack Connect guest from another workspace.
+ * whether the user is a Slack Connect guest from another organization.
  *
  * Group members are cached, and concurrent lookups share one request. A group that has never been read has no members,
  * so roles fail closed. If a refresh fails, the cached members stay valid for a limited time. Mentions and messages
- * include only a user ID, so the name is fetched once if the Slack app has the `users:read` scope.
+ * include only a user ID, so the name is fetched once if the Slack app has the `users:read` scope. So is the
+ * organization of a user from another workspace, who on Enterprise Grid can be a colleague.
  */
 import type { Person } from '../../domain/common/person.ts';
 import type { Clock, Log } from '../../ports/system.ts';
@@ -59,7 +60,7 @@ const CACHE_TTL_PER_GROUP_MS = 4_000;
 const MAX_STALE_MS = 10 * 60_000;
 const MAX_CACHED_NAMES = 2_000;
 /**
- * Delay before user name lookups are retried after a `missing_scope` error. The Slack app may have been reinstalled
+ * Delay before user lookups are retried after a `missing_scope` error. The Slack app may have been reinstalled
  * with the `users:read` scope by then.
  */
 const MISSING_SCOPE_RETRY_MS = 60 * 60_000;
@@ -90,7 +91,9 @@ export function createPeople(options: PeopleOptions): People {
   const groupCache = new Map<string, CachedGroup>();
   const pendingFetches = new Map<string, Promise<void>>();
   const names = createBoundedMap<string>(MAX_CACHED_NAMES);
-  let nextNameLookupAt = 0;
+  /** The ID of each fetched user's Enterprise Grid organization, or null for a user who has none. */
+  const organizations = createBoundedMap<string | null>(MAX_CACHED_NAMES);
+  let nextLookupAt = 0;
   const getCacheTtlMs = (): number => Math.max(MIN_CACHE_TTL_MS, options.groups.length * CACHE_TTL_PER_GROUP_MS);
 
   async function loadGroup(group: string): Promise<void> {
@@ -126,36 +129,46 @@ export function createPeople(options: PeopleOptions): People {
   }
 
   /**
-   * Fetches and caches a user's name. `name` in https://docs.slack.dev/reference/methods/users.info matches the
+   * Fetches and caches a user's name and organization. `name` in https://docs.slack.dev/reference/methods/users.info matches the
    * `user_name` of slash commands.
    */
-  async function loadName(id: string): Promise<void> {
-    if (names.has(id) || !USER_ID.test(id) || clock.monotonicMs() < nextNameLookupAt) return;
+  async function loadUser(id: string): Promise<void> {
+    if (!USER_ID.test(id) || clock.monotonicMs() < nextLookupAt) return;
     try {
-      const name = getString(getRecord(await api.call('users.info', { user: id }), 'user'), 'name');
+      const user = getRecord(await api.call('users.info', { user: id }), 'user');
+      const name = getString(user, 'name');
       if (name !== null) names.set(id, name);
+      organizations.set(id, getString(getRecord(user, 'enterprise_user'), 'enterprise_id'));
     } catch (error) {
-      if (getErrorCode(error) === 'missing_scope') nextNameLookupAt = clock.monotonicMs() + MISSING_SCOPE_RETRY_MS;
-      log.debug('cannot read the name of a Slack user', { user: id, reason: toDeliveryFailure(error).reason });
+      if (getErrorCode(error) === 'missing_scope') nextLookupAt = clock.monotonicMs() + MISSING_SCOPE_RETRY_MS;
+      log.debug('cannot look up a Slack user', { user: id, reason: toDeliveryFailure(error).reason });
     }
   }
 
   async function resolveName(id: string): Promise<string> {
-    await loadName(id);
+    if (!names.has(id)) await loadUser(id);
     return names.get(id) ?? id;
+  }
+
+  /** A user of another workspace is a guest until Slack has said that they belong to the bot's organization. */
+  function isGuest({ id, team }: SlackUser): boolean {
+    const own = workspaceIds();
+    return team !== null && own.length > 0 && !own.some((each) => each === team || each === organizations.get(id));
+  }
+
+  function needsLookup(user: SlackUser): boolean {
+    return (user.name === null && !names.has(user.id)) || (isGuest(user) && !organizations.has(user.id));
   }
 
   function toPerson(user: SlackUser): Person {
     if (user.name !== null) names.set(user.id, user.name);
-    const ownWorkspaceIds = workspaceIds();
-    const isGuest = user.team !== null && ownWorkspaceIds.length > 0 && !ownWorkspaceIds.includes(user.team);
     return {
       platform: 'slack',
       id: user.id,
       displayName: names.get(user.id) ?? user.id,
       groups: options.groups.filter((group) => isMember(group, user.id)).map((group) => `slack:group:${group}`),
       osUser: null,
-      ...(isGuest ? { isGuest } : {}),
+      ...(isGuest(user) ? { isGuest: true } : {}),
     };
   }
 
@@ -164,7 +177,7 @@ export function createPeople(options: PeopleOptions): People {
     resolveName,
     warm,
     async find(user) {
-      await Promise.all([warm(), user.name === null ? loadName(user.id) : null]);
+      await Promise.all([warm(), needsLookup(user) ? loadUser(user.id) : null]);
       return toPerson(user);
     },
   };

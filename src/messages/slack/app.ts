@@ -4,7 +4,8 @@ export const SLACK_APP = {
   shortcut: () => 'Add to LXD timeline',
   withoutMentions: () => 'the bot does not receive mentions in threads',
   withoutGroups: () => 'roles assigned to user groups have no effect',
-  withoutUsers: () => 'mentioned users are shown by ID instead of by name',
+  withoutUsers: () =>
+    'mentioned users are shown by ID instead of by name, and colleagues from other workspaces count as guests',
   withoutFiles: () => 'the bot cannot upload exports or images',
   withoutPublicChannels: () => 'doctor cannot check whether the bot is in a public channel',
   withoutPrivateChannels: () => 'doctor cannot check whether the bot is in a private channel',

@@ -114,6 +114,33 @@ test('treats a user from another workspace as a guest, whom "*" does not match',
   }
 });
 
+test.each([
+  ["the bot's organization", { enterprise_user: { enterprise_id: 'E1' } }, undefined],
+  ['another organization', { enterprise_user: { enterprise_id: 'E9' } }, true],
+  ['no organization', {}, true],
+])('asks once whether a user from another workspace is a guest: %s', async (_name, user, isGuest) => {
+  const { people, calls } = setUp(() => Promise.resolve({ user }), []);
+  const visitor = { id: 'U9', name: 'cleo', team: 'T9' };
+  expect((await people.find(visitor)).isGuest).toBe(isGuest);
+  expect((await people.find(visitor)).isGuest).toBe(isGuest);
+  expect(people.findCached(visitor).isGuest).toBe(isGuest);
+  await people.find(ADA);
+  expect(calls).toEqual(['users.info']);
+});
+
+test('treats a user from another workspace as a guest until the lookup succeeds', async () => {
+  let isRateLimited = true;
+  const user = { enterprise_user: { enterprise_id: 'E1' } };
+  const { people } = setUp(
+    () => (isRateLimited ? Promise.reject(new webApi.WebAPIRateLimitedError(30)) : Promise.resolve({ user })),
+    [],
+  );
+  const colleague = { id: 'U9', name: 'cleo', team: 'T9' };
+  expect((await people.find(colleague)).isGuest).toBe(true);
+  isRateLimited = false;
+  expect((await people.find(colleague)).isGuest).toBeUndefined();
+});
+
 test('looks up a group that was added by a configuration reload', async () => {
   const groups = ['S1'];
   const { people } = setUp(() => Promise.resolve({ users: ['U1'] }), groups);
