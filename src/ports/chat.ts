@@ -10,7 +10,7 @@ import type { Platform } from '../domain/common/person.ts';
 export interface Address {
   readonly platform: Platform;
   readonly channel: string;
-  /** The recipient of an ephemeral reply that only this user can see. Null for a public message. */
+  /** The recipient of a private reply, which no fallback may post in the channel. Null for a public message. */
   readonly user: string | null;
   /** The platform's id of the thread's root message, or null for a top-level message. */
   readonly thread: string | null;
@@ -40,8 +40,6 @@ export interface RenderedMessage {
    * replies is limited.
    */
   readonly interim?: true;
-  /** Marks a private reply that must not be posted in the channel, even if it cannot be delivered otherwise. */
-  readonly confidential?: true;
 }
 
 export type DeliveryResult =

@@ -209,7 +209,7 @@ describe('logs', () => {
   test('are a file that only the operator gets, with the line from before the crash loop', async () => {
     const { sent, requests } = await ask('logs', 'm2', down(), { log });
     expect(requests).toEqual(['log m2']);
-    expect(sent).toMatchObject({ address: { user: expect.any(String) }, rendered: { confidential: true } });
+    expect(sent).toMatchObject({ address: { user: expect.any(String) } });
     expect(JSON.stringify(sent.rendered.message)).not.toContain('behind');
     expect(readFile(sent)).toMatch(
       /^\S+ lxd.daemon: => Stop reason.*\n-- The next 5 lines occurred 300 times.*\n(.*\n){5}$/,

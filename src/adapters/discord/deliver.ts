@@ -48,12 +48,8 @@ export function createMessageSender(deps: MessageSenderDeps): Pick<ChatPort, 'po
 
   async function post(address: Address, rendered: RenderedMessage, nonce: string): Promise<DeliveryResult> {
     rememberActions(rendered);
-    const privateDelivery = address.user === null ? null : await fallbacks.sendPrivately(address, rendered);
-    if (privateDelivery === null && address.user !== null && rendered.confidential === true) {
-      return postDirectly(address.user, rendered);
-    }
-    const mentions = address.user === null ? (rendered.calls ?? []) : [`discord:${address.user}`];
-    return privateDelivery ?? postPublicly(address, rendered, { nonce, mentions });
+    if (address.user === null) return postPublicly(address, rendered, { nonce, mentions: rendered.calls ?? [] });
+    return (await fallbacks.sendPrivately(address, rendered)) ?? postDirectly(address.user, rendered);
   }
 
   /** Sends a reply that could not be ephemeral as a direct message, with its files. */
@@ -111,10 +107,9 @@ export function createMessageSender(deps: MessageSenderDeps): Pick<ChatPort, 'po
     rememberActions(rendered);
     const changed = await fallbacks.edit(id, rendered);
     if (changed !== null) return changed;
-    // If the interaction token of a private reply has expired, post a new message in the channel instead.
+    // If the interaction token of a private reply has expired, send a direct message instead.
     const recipient = fallbacks.getRecipient(id);
-    if (recipient !== null)
-      return postPublicly(address, rendered, { nonce: `${id}:again`, mentions: [`discord:${recipient}`] });
+    if (recipient !== null) return postDirectly(recipient, rendered);
     const attempt = { what: 'edit', channel: address.channel, thread: address.thread } as const;
     const knownChannel = postedMessages.get(id)?.channel;
     const candidateChannels =

@@ -16,10 +16,7 @@ import type { PostedMessage } from './threads.ts';
 import { DISCORD_DELIVERY } from '../../messages/discord/delivery.ts';
 
 export interface Fallbacks {
-  /**
-   * Sends an ephemeral reply. Returns null if that is not possible, in which case the caller posts publicly and
-   * mentions the user.
-   */
+  /** Sends an ephemeral reply. Returns null if that is not possible, in which case the caller sends a direct message. */
   sendPrivately(address: Address, rendered: RenderedMessage): Promise<DeliveryResult | null>;
   /**
    * Replies through a recent command in the channel, or else by direct message to the user who ran that command.
@@ -75,7 +72,7 @@ export function createFallbacks({ api, replies, log, postedMessages }: FallbackD
         sentReplies.set(id, { reply, isPrivate: true });
         return { kind: 'delivered', externalId: id };
       } catch (error) {
-        log.warn('private reply was rejected; posting in the channel', { code: getErrorCode(error) });
+        log.warn('private reply was rejected; sending a direct message', { code: getErrorCode(error) });
         return null;
       }
     },

@@ -57,8 +57,8 @@ export interface Replies {
   current(): Reply | null;
   find(address: Address): Reply | null;
   /**
-   * Returns the `Reply` of the command being handled, or else the most recent one in the address's channel or thread,
-   * even if its interaction token has expired.
+   * Returns the `Reply` of the command being handled if it came from the address's channel or thread, or else the most
+   * recent one there, even if its interaction token has expired. A command elsewhere must not receive a cluster's card.
    */
   findRecent(address: Address): Reply | null;
 }
@@ -89,8 +89,9 @@ export function createReplies(clock: Pick<Clock, 'nowMs'>, log: Log): Replies {
     },
     findRecent({ channel, thread }) {
       const currentReply = context.getStore() ?? null;
+      if (currentReply !== null && [channel, thread].includes(currentReply.channel)) return currentReply;
       const inChannel = recentReplies.filter((reply) => reply.channel === (thread ?? channel));
-      return currentReply ?? inChannel.findLast((reply) => reply.isLive()) ?? inChannel.at(-1) ?? null;
+      return inChannel.findLast((reply) => reply.isLive()) ?? inChannel.at(-1) ?? null;
     },
   };
 }

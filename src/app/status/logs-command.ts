@@ -31,7 +31,7 @@ export async function showLogs(ctx: CommandContext, request: LogsRequest): Promi
   }
   const files =
     view.lines.length === 0 ? [] : [buildTextFile(`${view.cluster}-${view.member}.log`, formatLog(view.lines))];
-  await ctx.replyPrivately({ message: logsMessage(view, 'file', pkg), data, files, confidential: true });
+  await ctx.replyPrivately({ message: logsMessage(view, 'file', pkg), data, files });
 }
 
 async function readLog({ deps, detached }: CommandContext, request: LogsRequest): Promise<LogsView> {

@@ -250,33 +250,30 @@ describe('ephemeral replies', () => {
     expect(asked).toEqual([]);
   });
 
-  test('replies in the channel and mentions only the requester after the interaction token expires', async () => {
+  test('sends a direct message after the interaction token expires', async () => {
     const { chat, replies, asked, time } = setUp();
     const responses: string[] = [];
     replies.open({ user: '5', channel: '42' }, createFakeResponder(responses), true);
     time.advance(15 * 60_000);
     expect(await chat.post(PRIVATE, CARD, 'a')).toMatchObject({ kind: 'delivered' });
     expect(responses).toEqual([]);
-    expect(getRequestBody(asked[0])).toMatchObject({
-      content: '🟢 prod is healthy <@5>',
-      allowed_mentions: { parse: [], users: ['5'] },
-    });
+    expect(formatCalls(asked)).toEqual(['openDirect 5', 'createMessage dm-5']);
   });
 
-  test('sends a confidential reply and its file by direct message if it cannot be ephemeral', async () => {
+  test('sends a private reply and its file by direct message if it cannot be ephemeral', async () => {
     const { chat, asked } = setUp();
     const files = [{ name: 'prod-m2.log', mime: 'text/plain', bytes: new Uint8Array([65]) }];
-    expect(await chat.post(PRIVATE, { ...CARD, files, confidential: true }, 'a')).toMatchObject({ kind: 'delivered' });
+    expect(await chat.post(PRIVATE, { ...CARD, files }, 'a')).toMatchObject({ kind: 'delivered' });
     expect(asked.map(([method]) => method)).toEqual(['openDirect', 'createMessage']);
     expect(asked[1]?.[1]).not.toBe(PRIVATE.channel);
     expect(asked[1]?.[3]).toMatchObject([{ name: 'prod-m2.log' }]);
   });
 
-  test('replies in the channel when Discord rejects the interaction token', async () => {
+  test('sends a direct message when Discord rejects the interaction token', async () => {
     const { chat, replies, asked } = setUp();
     replies.open({ user: '5', channel: '42' }, createFakeResponder([], true), true);
     expect(await chat.post(PRIVATE, CARD, 'a')).toMatchObject({ kind: 'delivered' });
-    expect(getRequestBody(asked[0]).content).toContain('<@5>');
+    expect(formatCalls(asked)).toEqual(['openDirect 5', 'createMessage dm-5']);
   });
 
   test('replies through the interaction when the bot cannot post in the channel, and shows the reason only to the requester', async () => {
@@ -305,6 +302,14 @@ describe('ephemeral replies', () => {
     expect(asked.at(-1)?.[3]).toMatchObject([{ name: 'report.md' }]);
   });
 
+  test('never posts a refused card through a command from another channel', async () => {
+    const { chat, replies } = setUp({ createMessage: [apiError(403, 50_013)] });
+    const responses: string[] = [];
+    const elsewhere = replies.open({ user: '5', channel: '43' }, createFakeResponder(responses), true);
+    const delivery = await replies.within(elsewhere, () => chat.post(CHANNEL_ADDRESS, CARD, 'a'));
+    expect([delivery.kind, responses]).toEqual(['blocked', []]);
+  });
+
   test('uses the interaction of the command being handled, not the most recent interaction', async () => {
     const { chat, replies } = setUp();
     const [one, two]: [string[], string[]] = [[], []];
@@ -320,7 +325,7 @@ describe('ephemeral replies', () => {
     const other = replies.open({ user: '6', channel: '42' }, createFakeResponder(responses), true);
     await replies.within(other, () => chat.post(PRIVATE, CARD, 'a'));
     expect(responses.filter((line) => line !== 'removed')).toEqual([]);
-    expect(getRequestBody(asked[0]).content).toContain('<@5>');
+    expect(formatCalls(asked)).toEqual(['openDirect 5', 'createMessage dm-5']);
   });
 
   test('deletes the placeholder once the reply is posted in the channel', async () => {
