@@ -4,6 +4,7 @@
  * sent.
  */
 import { assertNever } from '../domain/common/assert-never.ts';
+import { redactOutput } from '../domain/common/redact-secrets.ts';
 import type { RunEvent } from '../domain/timeline/event-payloads.ts';
 import type { StepNote } from '../domain/timeline/run-details.ts';
 import { extendTimeout } from '../domain/observation/cluster-config.ts';
@@ -286,7 +287,8 @@ function toStepNote(outcome: ExecOutcome): StepNote {
 
 function getOutputTail({ stdout, stderr }: ExecOutput): string | null {
   const both = [decodeUtf8(stdout), decodeUtf8(stderr)].filter((text) => text.trim() !== '').join('\n');
-  return both === '' ? null : both.slice(-MAX_OUTPUT_CHARS);
+  // Redact before cutting, which could separate a secret from the name by which it is recognized.
+  return both === '' ? null : redactOutput(both).slice(-MAX_OUTPUT_CHARS);
 }
 
 /** Decodes UTF-8. Invalid bytes become replacement characters. */

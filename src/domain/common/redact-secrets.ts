@@ -1,6 +1,6 @@
 /**
- * Removes what looks like a credential from free text that a member produced, such as a log line or an error message.
- * This is a second line of defense: members do not send the fields and debug lines that are known to hold secrets.
+ * Removes what looks like a credential from free text, such as a log line, a step's output or a user's note. For a
+ * member's text, this is a second line of defense: members do not send the fields and debug lines that are known to hold secrets.
  */
 
 const REDACTED = '[redacted]';

@@ -7,6 +7,7 @@
  * that reports another owner is a conflict. One that cannot write the lock is left to the caller.
  */
 import { canonicalJson } from '../../domain/common/canonical-json.ts';
+import { redactOutput } from '../../domain/common/redact-secrets.ts';
 import type { ClusterConfig, Member } from '../../domain/observation/cluster-config.ts';
 import type { MemberName, RunId } from '../../domain/common/ids.ts';
 import type { MemberCall } from '../../domain/plan/member-call.ts';
@@ -275,7 +276,7 @@ function combineLockResults(lockResults: readonly MemberLockResult[]): LeaseHeld
 const MAX_ERROR_LENGTH = 200;
 
 function findLastLine(output: Uint8Array): string {
-  return (new TextDecoder().decode(output).trim().split('\n').at(-1) ?? '').slice(-MAX_ERROR_LENGTH);
+  return (redactOutput(new TextDecoder().decode(output)).trim().split('\n').at(-1) ?? '').slice(-MAX_ERROR_LENGTH);
 }
 
 /** Members that rejected the request for the same reason share one event. */
