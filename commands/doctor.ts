@@ -1,5 +1,4 @@
 /** `doctor`: checks Lockstep's own prerequisites, locally and on the members. */
-import { selectClusters } from '../src/app/context/cluster-lookup.ts';
 import { doctor as examineAll } from '../src/app/status/doctor-checks.ts';
 import { argument, defineCommand } from '../src/app/parser/command-definition.ts';
 
@@ -12,5 +11,5 @@ export const doctor = defineCommand({
   role: 'view',
   examples: ['doctor', 'doctor prod'],
   synonyms: ['debug', 'selftest', 'self-test'],
-  handle: (ctx, { cluster }) => examineAll({ ...ctx, deps: { ...ctx.deps, clusters: selectClusters(ctx, cluster) } }),
+  handle: (ctx, { cluster }) => examineAll(ctx, cluster),
 });

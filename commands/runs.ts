@@ -2,6 +2,7 @@
 import { argument, defineCommand, option } from '../src/app/parser/command-definition.ts';
 import { showRuns, showRunScripts } from '../src/app/run/show-runs.ts';
 import { toReadingPlace, UNBOUND } from '../src/app/context/place.ts';
+import { visibleClusters } from '../src/app/context/role-checks.ts';
 
 export const runs = defineCommand({
   name: 'runs',
@@ -26,7 +27,7 @@ export const runs = defineCommand({
   ],
   handle: (ctx, { run, text }) => {
     const show = text ? showRunScripts : showRuns;
-    const clusters = ctx.deps.clusters.filter(({ name }) => name === run);
+    const clusters = visibleClusters(ctx.person, ctx.deps.clusters).filter(({ name }) => name === run);
     if (clusters.length > 0) return show({ ...ctx, place: UNBOUND, deps: { ...ctx.deps, clusters } }, null);
     return show({ ...ctx, place: toReadingPlace(ctx.place) }, run ?? ctx.place.run);
   },

@@ -61,3 +61,8 @@ export function formatKnownIncidents(cluster: string, incidents: readonly Incide
 export function formatIncidentAfterRelease({ id, cluster, severity }: Incident, afterMs: number): string {
   return `On ${cluster}, the ${severity} incident ${id} opened ${formatMinutes(afterMs)} after the upgrade to this release.`;
 }
+
+/** For the incident of a cluster that has another channel. */
+export function formatUnnamedIncidentAfterRelease({ severity }: Incident, afterMs: number): string {
+  return `On another cluster, a ${severity} incident opened ${formatMinutes(afterMs)} after the upgrade to this release. If you have a role there, "incident list" shows it.`;
+}

@@ -44,7 +44,12 @@ export async function checkDiscord(deps: CheckDeps): Promise<readonly DoctorChec
     const guilds: GuildCache = new Map();
     const [guild, channels, commands] = await Promise.all([
       checkGuild(deps, bot),
-      Promise.all(deps.channels.map((each) => checkChannel(deps, bot, guilds, each))),
+      Promise.all(
+        deps.channels.map(async (each) => ({
+          ...(await checkChannel(deps, bot, guilds, each)),
+          clusters: [each.cluster],
+        })),
+      ),
       checkCommands(deps, bot),
     ]);
     return [

@@ -101,7 +101,10 @@ async function acknowledge(deps: ListenerDeps, interaction: Interaction): Promis
   if (interaction.isAutocomplete()) {
     const command = interaction.options.getSubcommand(false) ?? '';
     const { name, value } = interaction.options.getFocused(true);
-    const request = { person: getSender(interaction), command, param: name, typed: value };
+    // Choices are due within 3 s, so the parent of a thread is taken only from the cache.
+    const { channel, channelId } = interaction;
+    const address = toAddress({ id: channelId, parentId: channel?.isThread() === true ? channel.parentId : null });
+    const request = { person: getSender(interaction), command, param: name, typed: value, address };
     await interaction.respond(toAutocompleteChoices(await fetchSuggestions(deps, request)));
     return null;
   }

@@ -157,6 +157,7 @@ async function checkChannel(api: Pick<SlackApi, 'call'>, { id, cluster }: Cluste
   const buildCheck = (state: DoctorCheck['state'], next: string | null): DoctorCheck => ({
     id: 'slack-channel',
     target: `${cluster}/${id}`,
+    clusters: [cluster],
     state,
     next,
   });

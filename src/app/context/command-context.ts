@@ -22,7 +22,7 @@ export interface CommandContext {
   readonly mentioned?: readonly string[];
   /** Fires when the user stops waiting (Ctrl-C at the console). The command's work continues in the background. */
   readonly detached: AbortSignal;
-  /** Posts a public reply. Returns the message ID, or null if delivery failed. */
+  /** Posts a reply, publicly unless `limitReplies` forbids it. Returns its ID, or null if it is private or has failed. */
   post(rendered: RenderedMessage, thread?: string | null): Promise<string | null>;
   /** Sends a reply that only the user can see, such as a permission error, an input error or a confirmation. */
   replyPrivately(rendered: RenderedMessage): Promise<void>;

@@ -137,6 +137,6 @@ export interface AppDeps {
   /** Runs the `doctor` checks that need no cluster member: configuration, data directory, disk space and database. */
   localChecks(): Promise<readonly DoctorCheck[]>;
   readonly docs: readonly CommandDoc[];
-  /** Extra lines for the end of the help, such as the cluster names or the simulator scenario. */
+  /** Lines that end the help instead of the names of the user's clusters, such as the simulator's scenario. */
   readonly helpNotes: readonly string[];
 }

@@ -5,6 +5,7 @@ import type { RefusalCode } from '../../domain/finding/refusal-codes.ts';
 import type { Problem } from '../../domain/common/problem.ts';
 import type { Refusal } from '../../domain/remediation/refusal.ts';
 import type { RenderedMessage } from '../../ports/chat.ts';
+import { isOwnChannel, limitReplies } from './audience.ts';
 import type { CommandContext } from './command-context.ts';
 import { getPackaging } from '../../domain/observation/packaging.ts';
 import { findCluster } from './cluster-lookup.ts';
@@ -21,7 +22,7 @@ export function renderProblem(problem: Problem): RenderedMessage {
 
 /**
  * Refusals about the user or their input, which only that user sees. All other refusals concern the cluster or the run
- * and are posted publicly.
+ * and are public in the cluster's channel.
  */
 const PRIVATE_REFUSALS: ReadonlySet<RefusalCode> = new Set([
   'not-allowed',
@@ -45,11 +46,14 @@ export async function refuse(ctx: CommandContext, title: string, refusal: Refusa
       : { ...reason, named: listOnePerPerson(cluster, reason.named, ctx.address.platform) },
   );
   const rendered = renderRefusal(title, { ...refusal, reasons });
-  await (isPrivate ? ctx.replyPrivately(rendered) : ctx.post(rendered));
+  if (isPrivate) return ctx.replyPrivately(rendered);
+  await (cluster === undefined ? ctx : limitReplies(ctx, [cluster])).post(rendered);
 }
 
-/** Posts internal and database errors publicly, and sends input errors only to the user who made them. */
+/** Internal and database errors are public in a cluster's channel. Input errors go only to the user who made them. */
 export async function replyWithProblem(ctx: CommandContext, problem: Problem): Promise<void> {
   const isInternal = problem.code === 'internal' || problem.code.startsWith('data-');
-  await (isInternal ? ctx.post(renderProblem(problem)) : ctx.replyPrivately(renderProblem(problem)));
+  if (!isInternal) return ctx.replyPrivately(renderProblem(problem));
+  const owners = ctx.deps.clusters.filter((cluster) => isOwnChannel(cluster, ctx.address));
+  await limitReplies(ctx, owners).post(renderProblem(problem));
 }

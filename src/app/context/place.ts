@@ -10,7 +10,7 @@ import type { Run } from '../../domain/run/run.ts';
 export interface Place {
   /** `unbound` is the console, a direct message, or a channel that belongs to no cluster. */
   readonly kind: 'thread' | 'channel' | 'unbound';
-  /** A thread has exactly one cluster, which may no longer be configured. */
+  /** A thread has at most one cluster, which may no longer be configured. */
   readonly clusters: readonly string[];
   readonly run: RunId | null;
   readonly incident: IncidentId | null;
@@ -22,6 +22,9 @@ export const UNBOUND: Place = { kind: 'unbound', clusters: [], run: null, incide
 
 /** A place in which every change needs a name. */
 export const NO_IMPLIED_CLUSTER: Place = { ...UNBOUND, kind: 'channel' };
+
+/** Replaces a thread whose cluster the user cannot view, so that no reply names its cluster, run or incident. */
+export const UNAVAILABLE_THREAD: Place = { ...UNBOUND, kind: 'thread' };
 
 export function includesCluster(place: Place, cluster: string): boolean {
   return place.kind === 'unbound' || place.clusters.includes(cluster);

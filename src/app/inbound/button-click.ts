@@ -9,6 +9,7 @@ import type { Incident } from '../../domain/incident/incident.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { NO_ACTION_TITLE, formatInvalidButton, formatButtonAlreadyUsed } from '../../messages/answers/inbound.ts';
 import { hashToken, type ButtonAction } from '../button-tokens/action-token.ts';
+import { limitReplies } from '../context/audience.ts';
 import { replyWithProblem, refuse } from '../context/error-replies.ts';
 import type { CommandContext } from '../context/command-context.ts';
 import { abort, resume } from '../run/control.ts';
@@ -42,7 +43,8 @@ export async function handleButtonClick(ctx: CommandContext, token: string, text
       next: lxdCommand(`runs ${run.id}`),
     });
   }
-  await dispatchRunButton(ctx, run, action, hashToken(token), text);
+  const limited = limitReplies(ctx, [requireCluster(ctx.deps, run.cluster)]);
+  await dispatchRunButton(limited, run, action, hashToken(token), text);
 }
 
 async function findRunButton(ctx: CommandContext, token: string): Promise<RunButtonMatch | null> {
@@ -63,7 +65,9 @@ async function findRunButton(ctx: CommandContext, token: string): Promise<RunBut
 async function handleIncidentButton(ctx: CommandContext, token: string, text: string | null): Promise<void> {
   for (const incident of await listVisibleIncidents(ctx)) {
     const button = findIncidentButton(ctx.deps.tokenKey, incident, token);
-    if (button !== undefined) return dispatchIncidentButton(ctx, incident, button, text);
+    if (button === undefined) continue;
+    const limited = limitReplies(ctx, [requireCluster(ctx.deps, incident.cluster)]);
+    return dispatchIncidentButton(limited, incident, button, text);
   }
   await replyWithProblem(ctx, { code: 'bad-argument', text: formatInvalidButton(), next: unprefixedCommand('runs') });
 }

@@ -27,7 +27,7 @@ export interface SuggestRequest {
   readonly param: string;
   /** The unvalidated text that the user has typed so far. */
   readonly typed: string;
-  /** Where a form is opened. If that place has one cluster, it is the default. */
+  /** Where the user is typing or opens a form. If that place has one cluster, it is the default. */
   readonly address?: Address;
 }
 

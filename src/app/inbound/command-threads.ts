@@ -2,34 +2,36 @@
  * Ties a command to threads: records the subject of each thread that it starts, and refuses it if it relies on a thread
  * whose cluster is unavailable.
  */
+import { mayView } from '../../domain/policy/policy.ts';
 import type { Refusal } from '../../domain/remediation/refusal.ts';
 import { formatClusterNotConfigured } from '../../messages/answers/decisions.ts';
-import { formatLeaveThreadHint } from '../../messages/answers/inbound.ts';
+import {
+  formatAskForRoleHint,
+  formatLeaveThreadHint,
+  formatThreadNotViewable,
+} from '../../messages/answers/inbound.ts';
 import type { RenderedMessage } from '../../ports/chat.ts';
+import { isOwnChannel } from '../context/audience.ts';
 import { findCluster } from '../context/cluster-lookup.ts';
 import type { CommandContext } from '../context/command-context.ts';
-import type { AppDeps } from '../context/deps.ts';
 import { NO_IMPLIED_CLUSTER } from '../context/place.ts';
-import { findRoleRefusal } from '../context/role-checks.ts';
 import { isReadOnlyCommand } from '../parser/command-definition.ts';
 import type { ParsedLine } from '../parser/parse.ts';
-import { findSubjectById, saveThreadSubject, type ThreadSubject } from '../routing/resolve-place.ts';
-
-/** The parameters with which commands name a cluster, a run or an incident. */
-const TARGET_PARAMS = ['cluster', 'staging', 'run', 'incident', 'about'];
-
-export function findTargetName({ values }: ParsedLine): string | undefined {
-  return TARGET_PARAMS.map((name) => values[name]).find((value) => typeof value === 'string');
-}
+import { saveThreadSubject, type ThreadSubject } from '../routing/resolve-place.ts';
+import { findNamedSubject, listTargetNames } from './command-targets.ts';
 
 /** Returns a refusal if the thread's cluster has left the configuration, or if the user may not view it. */
 export function findThreadRefusal({ deps, person, place }: CommandContext): Refusal | null {
   const [name] = place.clusters;
   if (place.kind !== 'thread' || name === undefined) return null;
   const cluster = findCluster(deps, name);
-  if (cluster !== undefined) return findRoleRefusal(person, 'view', cluster);
-  const reason = { code: 'not-allowed', text: formatClusterNotConfigured(name) } as const;
-  return { cluster: null, reasons: [reason], next: formatLeaveThreadHint() };
+  if (cluster === undefined) {
+    const reason = { code: 'not-allowed', text: formatClusterNotConfigured(name) } as const;
+    return { cluster: null, reasons: [reason], next: formatLeaveThreadHint() };
+  }
+  if (mayView(person, cluster)) return null;
+  const reason = { code: 'not-allowed', text: formatThreadNotViewable() } as const;
+  return { cluster: null, reasons: [reason], next: formatAskForRoleHint() };
 }
 
 /** Returns the context in which to run the command. A thread that already has a subject keeps it. */
@@ -40,20 +42,16 @@ export async function bindThreads(
 ): Promise<CommandContext> {
   const { deps, address, place } = ctx;
   if (address.platform === 'console' || place.kind === 'thread') return ctx;
-  const named = await findNamedSubject(deps, line);
+  const [name] = listTargetNames(line);
+  const named = name === undefined ? null : await findNamedSubject(deps, name);
   if (address.thread === null) return withBoundReplies(ctx, named);
   if (named === null || place === NO_IMPLIED_CLUSTER) return ctx;
-  // A cluster without a channel gets its cards in the thread of the request.
-  const hasChannel = findCluster(deps, named.cluster)?.channels[address.platform] !== null;
-  const receivesCards = !hasChannel && !isReadOnlyCommand(line.command, line.values);
+  // A cluster that everyone may view gets its cards in the thread of the request if it has no channel.
+  const cluster = findCluster(deps, named.cluster);
+  const followsRequest = cluster?.channels[address.platform] === null && isOwnChannel(cluster, address);
+  const receivesCards = followsRequest && !isReadOnlyCommand(line.command, line.values);
   if (startsThread === true || receivesCards) await saveThreadSubject(deps, address, address.thread, named);
   return ctx;
-}
-
-async function findNamedSubject(deps: AppDeps, line: ParsedLine): Promise<ThreadSubject | null> {
-  const name = findTargetName(line);
-  if (name === undefined) return null;
-  return findCluster(deps, name) === undefined ? findSubjectById(deps.store, name) : { cluster: name };
 }
 
 /** Records the subject of every top-level reply, because a user can start a thread on any of them. */

@@ -36,7 +36,9 @@ export function createChatApi(deps: ChatApiDeps, commands: readonly Command[], h
     async suggest(request) {
       const param = findCommand(commands, request.command)?.params[request.param];
       if (param === undefined) return [];
-      const all = await listChoices(deps, commands, param.type, request);
+      const { address } = request;
+      const person = address === undefined ? request.person : { ...request.person, channel: address.channel };
+      const all = await listChoices(deps, commands, param.type, { ...request, person });
       return rankChoices(all, request.typed).slice(0, MAX_CHOICES);
     },
     home: (person) => renderHome(deps, person),

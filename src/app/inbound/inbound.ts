@@ -14,6 +14,7 @@ import {
   formatInternalError,
 } from '../../messages/answers/inbound.ts';
 import { formatRefusedCommandTitle } from '../../messages/answers/refusal-titles.ts';
+import { limitReplies } from '../context/audience.ts';
 import { replyWithProblem, refuse } from '../context/error-replies.ts';
 import { buildClusterRefusal, findRoleRefusal, visibleClusters } from '../context/role-checks.ts';
 import { createCommandContext, type CommandContext } from '../context/command-context.ts';
@@ -26,10 +27,11 @@ import { parseFields, type Fields } from '../parser/parse-fields.ts';
 import { buildParserHints, parseLine, type ParsedLine } from '../parser/parse.ts';
 import { handleButtonClick } from './button-click.ts';
 import type { Command } from '../parser/command-definition.ts';
-import { NO_IMPLIED_CLUSTER, type Place } from '../context/place.ts';
+import { NO_IMPLIED_CLUSTER, UNAVAILABLE_THREAD, type Place } from '../context/place.ts';
 import { resolvePlace } from '../routing/resolve-place.ts';
-import { bindThreads, findTargetName, findThreadRefusal } from './command-threads.ts';
-import { listMentioned, withNames, withNamesInValues } from './mentioned-names.ts';
+import { listTargetClusters, listTargetNames } from './command-targets.ts';
+import { bindThreads, findThreadRefusal } from './command-threads.ts';
+import { listMentioned, prepareText, prepareValues } from './typed-text.ts';
 
 export interface Inbound {
   /** The platform's ID for this event. A redelivery has the same ID. */
@@ -81,7 +83,7 @@ export function createInbound(deps: AppDeps, commands: readonly Command[]): Hand
     });
     const base = createCommandContext({
       deps,
-      person: received.person,
+      person: { ...received.person, channel: received.address.channel },
       address: received.address,
       detached: received.detached,
       trackRun: (run) => runs.add(run),
@@ -100,12 +102,12 @@ export function createInbound(deps: AppDeps, commands: readonly Command[]): Hand
         await handleButtonClick(
           ctx,
           inbound.body.token,
-          inbound.body.text == null ? null : await withNames(ctx, inbound.body.text),
+          inbound.body.text == null ? null : await prepareText(ctx, inbound.body.text),
         );
         return outcome('handled');
       }
       if (inbound.body.kind === 'note') {
-        await addChatNote(ctx, { ...inbound.body.note, text: await withNames(ctx, inbound.body.note.text) });
+        await addChatNote(ctx, { ...inbound.body.note, text: await prepareText(ctx, inbound.body.note.text) });
         return outcome('handled');
       }
       const parsed = parseCommand(ctx, commands, inbound.body);
@@ -212,10 +214,12 @@ async function handleCommand(ctx: CommandContext, parsed: ParseResult, inbound: 
   if (await refuseIfUnauthorized(ctx, parsed.value)) return false;
   const { command, values } = parsed.value;
   const reason = inbound.body.kind === 'line' ? inbound.body.reason : null;
-  const named = await withNamesInValues(ctx, reason ? { ...values, reason } : values);
+  const prepared = await prepareValues(ctx, command, reason ? { ...values, reason } : values);
+  const place = findThreadRefusal(ctx) === null ? ctx.place : UNAVAILABLE_THREAD;
+  const limited = limitReplies({ ...ctx, place }, await listTargetClusters(ctx, parsed.value));
   await command.run(
-    { ...(await bindThreads(ctx, parsed.value, inbound)), mentioned: listMentioned(ctx, values) },
-    named,
+    { ...(await bindThreads(limited, parsed.value, inbound)), mentioned: listMentioned(ctx, values) },
+    prepared,
   );
   return values['no-wait'] === true;
 }
@@ -223,7 +227,7 @@ async function handleCommand(ctx: CommandContext, parsed: ParseResult, inbound: 
 /** Refuses a command that needs the thread's cluster if that is unavailable, and returns true if it did. */
 async function refuseIfThreadUnavailable(ctx: CommandContext, parsed: ParseResult): Promise<boolean> {
   const needsThread = parsed.ok
-    ? parsed.value.command.role !== null && findTargetName(parsed.value) === undefined
+    ? parsed.value.command.role !== null && listTargetNames(parsed.value).length === 0
     : parsed.error.code === 'missing-argument';
   const refusal = needsThread ? findThreadRefusal(ctx) : null;
   if (refusal === null) return false;

@@ -40,6 +40,7 @@ import { formatFindingName } from '../../advice/finding-advice.ts';
 import { formatRecoveryIncidentTitle } from '../../messages/incidents/lifecycle.ts';
 import type { Address } from '../../ports/chat.ts';
 import type { OpenIncidentRequest } from '../../ports/store.ts';
+import { limitReplies } from '../context/audience.ts';
 import { requireCluster, selectClusters } from '../context/cluster-lookup.ts';
 import type { CommandContext } from '../context/command-context.ts';
 import type { AppDeps } from '../context/deps.ts';
@@ -299,7 +300,9 @@ async function adaptToResolution(
 
 /** Probes once, so that a problem which has been repaired is news if it returns. Returns a sentence about the others. */
 async function findRemaining(ctx: CommandContext, { cluster }: Incident): Promise<string | null> {
-  const inspection = await inspectCluster(ctx, requireCluster(ctx.deps, cluster), { ...REPORT_POLICY, maxAttempts: 1 });
+  const config = requireCluster(ctx.deps, cluster);
+  // The first word of a summary can select the incident of another channel.
+  const inspection = await inspectCluster(limitReplies(ctx, [config]), config, { ...REPORT_POLICY, maxAttempts: 1 });
   await inspection.closeProgress();
   const titles = listProblemTitles((await loadRecord(ctx.deps.store, cluster)).record);
   return titles.length === 0 ? null : formatRemaining(titles);

@@ -3,6 +3,7 @@
  * detail.
  */
 import { commandHelpMessage, helpData, helpMessage, type CommandDoc } from '../../chat/views/help.ts';
+import { HELP_CARD } from '../../messages/cards/answers.ts';
 import { visibleClusters } from '../context/role-checks.ts';
 import type { CommandContext } from '../context/command-context.ts';
 import { formatParam, formatCommandUsage, listShownParams, type Command, adaptExample } from './command-definition.ts';
@@ -10,11 +11,13 @@ import { formatParam, formatCommandUsage, listShownParams, type Command, adaptEx
 export async function help(ctx: CommandContext, name: string | null): Promise<void> {
   const { docs, helpNotes } = ctx.deps;
   const doc = docs.find((each) => each.name === name);
+  const clusters = visibleClusters(ctx.person, ctx.deps.clusters);
   if (doc === undefined) {
-    await ctx.post({ message: helpMessage(docs, helpNotes), data: helpData(docs) });
+    const footer = clusters.length === 0 ? [] : [HELP_CARD.clusters(clusters.map((cluster) => cluster.name))];
+    await ctx.post({ message: helpMessage(docs, helpNotes.length > 0 ? helpNotes : footer), data: helpData(docs) });
     return;
   }
-  const [cluster] = visibleClusters(ctx.person, ctx.deps.clusters);
+  const [cluster] = clusters;
   const members = cluster?.members.map((member) => member.name);
   const examples = doc.examples.map((example) => adaptExample(example, cluster?.name ?? null, members));
   await ctx.post({ message: commandHelpMessage({ ...doc, examples }), data: helpData([doc]) });

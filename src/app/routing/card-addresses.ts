@@ -6,11 +6,15 @@
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import { CHATS, type Platform } from '../../domain/common/person.ts';
 import type { Address } from '../../ports/chat.ts';
+import { isOwnChannel } from '../context/audience.ts';
 import type { CommandContext } from '../context/command-context.ts';
+
+/** Takes the cards of a cluster that has no channel. */
+export const CONSOLE_ADDRESS: Address = { platform: 'console', channel: 'console', user: null, thread: null };
 
 /**
  * Returns the addresses for a cluster's public card, starting with the requester's platform. If the cluster has no
- * channel on that platform, the address of the request is used.
+ * channel on that platform, the address of the request is used only if its readers may view the cluster.
  */
 export function listCardAddresses(
   { deps, address }: Pick<CommandContext, 'deps' | 'address'>,
@@ -18,7 +22,8 @@ export function listCardAddresses(
 ): readonly [Address, ...Address[]] {
   const channels = listChannelAddresses(deps.chats, cluster);
   const own = channels.find(({ platform }) => platform === address.platform);
-  return [own ?? address, ...channels.filter((channel) => channel !== own)];
+  const first = own ?? (isOwnChannel(cluster, address) ? address : (channels[0] ?? CONSOLE_ADDRESS));
+  return [first, ...channels.filter((channel) => channel !== first)];
 }
 
 /** Returns the cluster's channel on each chat platform that is in use. */

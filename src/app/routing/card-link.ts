@@ -24,8 +24,12 @@ export async function findCardLink(ctx: CommandContext, subject: CardSubject): P
 
 /** Tells the requester where to find the approval card of a new plan. */
 export async function replyWithCardLink(ctx: CommandContext, run: Run): Promise<void> {
+  const summary = formatAwaitingApproval(run);
+  const cards = await ctx.deps.store.listCards({ kind: 'run', run: run.id });
+  if (!cards.some(({ address }) => address.platform === ctx.address.platform))
+    return replyWithLink(ctx, summary, [formatCardLocation({ at: 'no-channel', run: run.id })]);
   const link = await findCardLink(ctx, { kind: 'run', run: run.id });
-  if (link !== null) await replyWithLink(ctx, formatAwaitingApproval(run), link);
+  if (link !== null) await replyWithLink(ctx, summary, link);
 }
 
 /** Privately confirms a decision typed in a chat, which would otherwise get no visible reply where it was typed. */

@@ -19,7 +19,7 @@ import {
   describeStandaloneMembers,
   describeUnreadMemberList,
 } from '../../messages/answers/doctor-access.ts';
-import { visibleClusters } from '../context/role-checks.ts';
+import { selectClusters } from '../context/cluster-lookup.ts';
 import type { CommandContext } from '../context/command-context.ts';
 import type { AppDeps, DoctorCheck } from '../context/deps.ts';
 import { checkAccess } from './doctor-access.ts';
@@ -32,8 +32,10 @@ import { formatUnchecked } from '../../messages/cards/status.ts';
 const CLOCK_WARN_MS = 5_000;
 const CLOCK_FAIL_MS = 60_000;
 
-export async function doctor(ctx: CommandContext): Promise<void> {
-  const checks = await runDoctorChecks(ctx.deps, visibleClusters(ctx.person, ctx.deps.clusters));
+export async function doctor(ctx: CommandContext, name: string | null): Promise<void> {
+  const selected = selectClusters(ctx, name);
+  const all = await runDoctorChecks(ctx.deps, selected);
+  const checks = all.filter(({ clusters = [] }) => clusters.every((one) => selected.some((each) => each.name === one)));
   const root = await ctx.post({ message: doctorMessage(checks), data: doctorData(checks) });
   const problemCount = checks.filter(({ state }) => state !== 'ok').length;
   if (problemCount > 0)

@@ -9,6 +9,7 @@ import {
   formatKnownIncidents,
   formatRolloutWarning,
   formatScheduledRolloutWarning,
+  formatUnnamedIncidentAfterRelease,
 } from '../../messages/rollout.ts';
 import {
   findRolloutObstacle,
@@ -19,9 +20,11 @@ import {
   type RolloutEvidence,
 } from '../../planner/rollout.ts';
 import type { UpgradeCardContext } from '../../procedures/procedure.ts';
+import { isOwnChannel } from '../context/audience.ts';
 import { findCluster } from '../context/cluster-lookup.ts';
 import type { CommandContext } from '../context/command-context.ts';
 import { visibleClusters } from '../context/role-checks.ts';
+import { listChannelAddresses } from '../routing/card-addresses.ts';
 import { probeCluster, REPORT_POLICY } from '../status/probe-cluster.ts';
 
 /** On a cluster that this one does not follow, an incident is named if it opens within this time after the upgrade. */
@@ -44,7 +47,9 @@ export async function loadRolloutContext(
   const others = visibleClusters(ctx.person, ctx.deps.clusters).filter(
     ({ name }) => name !== cluster.name && name !== first?.name,
   );
-  const elsewhere = (await Promise.all(others.map((other) => listIncidentWarnings(ctx, other, upgrade)))).flat();
+  const elsewhere = (
+    await Promise.all(others.map((other) => listIncidentWarnings(ctx, cluster, other, upgrade)))
+  ).flat();
   if (first === undefined) return { plan, card: { warnings: elsewhere } };
 
   const evidence = await loadRolloutEvidence(ctx.deps, await probeCluster(ctx, first, REPORT_POLICY));
@@ -68,14 +73,18 @@ function listObstacleWarnings(first: string, rollout: Rollout, evidence: Rollout
 
 async function listIncidentWarnings(
   { deps }: CommandContext,
-  { name }: ClusterConfig,
+  cluster: ClusterConfig,
+  other: ClusterConfig,
   upgrade: UpgradeFacts,
 ): Promise<readonly string[]> {
-  const history = await loadClusterHistory(deps.store, name);
+  const history = await loadClusterHistory(deps.store, other.name);
   const startedAt = findStartedUpgrade(upgrade, history)?.startedAt;
   if (startedAt == null) return [];
   const incident = history.incidents.findLast(
     ({ opened, severity }) => severity !== 'minor' && opened.at >= startedAt && opened.at - startedAt <= SUSPECT_MS,
   );
-  return incident === undefined ? [] : [formatIncidentAfterRelease(incident, incident.opened.at - startedAt)];
+  if (incident === undefined) return [];
+  const mayBeNamed = listChannelAddresses(deps.chats, cluster).every((address) => isOwnChannel(other, address));
+  const format = mayBeNamed ? formatIncidentAfterRelease : formatUnnamedIncidentAfterRelease;
+  return [format(incident, incident.opened.at - startedAt)];
 }

@@ -53,9 +53,9 @@ function describeOutcome(outcome: HeartbeatOutcome, agoMs: number): DoctorCheck 
     case 'no-destination':
       return toCheck('fail', HEARTBEAT_TEXT.noDestination());
     case 'overdue':
-      return toCheck('fail', HEARTBEAT_TEXT.overdue(outcome.clusters));
+      return { ...toCheck('fail', HEARTBEAT_TEXT.overdue(outcome.clusters)), clusters: outcome.clusters };
     case 'unheard':
-      return toCheck('fail', HEARTBEAT_TEXT.unheard(outcome.clusters));
+      return { ...toCheck('fail', HEARTBEAT_TEXT.unheard(outcome.clusters)), clusters: outcome.clusters };
     case 'failed':
       return toCheck('fail', HEARTBEAT_TEXT.failed(outcome.reason));
     default:

@@ -12,7 +12,7 @@ import type { Alert } from '../../domain/watch/assessment.ts';
 import { formatMoreOfKind } from '../../messages/watch.ts';
 import type { Address } from '../../ports/chat.ts';
 import type { Store } from '../../ports/store.ts';
-import { listChannelAddresses } from '../routing/card-addresses.ts';
+import { CONSOLE_ADDRESS, listChannelAddresses } from '../routing/card-addresses.ts';
 import type { WatchDeps } from './watch-deps.ts';
 
 /** Number of recent timeline entries to search for a duplicate of a notification. */
@@ -26,7 +26,7 @@ export function listNotificationAddresses(
   cluster: ClusterConfig,
 ): readonly [Address, ...Address[]] {
   const [first, ...others] = listChannelAddresses(chats, cluster);
-  return [first ?? { platform: 'console', channel: 'console', user: null, thread: null }, ...others];
+  return [first ?? CONSOLE_ADDRESS, ...others];
 }
 
 /** Gives the cluster's unresolved incident its cards, if the card of a shared outage has stood for it so far. */

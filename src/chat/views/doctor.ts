@@ -18,6 +18,8 @@ export interface DoctorCheck {
   readonly command?: string;
   /** Lines to paste into clusters.yaml. */
   readonly yaml?: string;
+  /** The clusters that a check of the installation names. It is left out of a reply about other clusters. */
+  readonly clusters?: readonly string[];
 }
 
 type Checks = readonly DoctorCheck[];

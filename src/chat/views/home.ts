@@ -32,6 +32,8 @@ export interface HomeView {
 const MAX_TITLES = 3;
 
 export function homeMessage(view: HomeView): Message {
+  if (view.clusters.length === 0)
+    return message(HOME_PAGE.noClusters(), 'neutral', [heading('Lockstep'), text(HOME_PAGE.noClusters())]);
   const waiting = view.runs.filter(({ state }) => state === 'awaiting-approval');
   const inProgress = view.runs.filter(({ state }) => state !== 'awaiting-approval');
   const title = HOME_PAGE.summary(view.clusters.length, view.incidents.length, waiting.length);

@@ -53,7 +53,14 @@ async function checkDataDirectory(dataDir: string): Promise<DoctorCheck> {
 function configChecks({ config }: Setup): readonly DoctorCheck[] {
   const target = config.clustersPath ?? 'environment';
   if (config.warnings.length === 0) return [{ id: 'config', target, state: 'ok', next: null }];
-  return toConfigChecks(config.warnings).map((check) => ({ ...check, target }));
+  return config.warnings.flatMap((warning) => {
+    const clusters = config.clusters.map(({ name }) => name).filter((name) => isAboutCluster(warning, name));
+    return toConfigChecks([warning]).map((check) => ({ ...check, target, clusters }));
+  });
+}
+
+function isAboutCluster({ where }: ConfigProblem, cluster: string): boolean {
+  return `${where}.`.startsWith(`clusters.${cluster}.`);
 }
 
 export function toConfigChecks(problems: readonly ConfigProblem[]): readonly DoctorCheck[] {

@@ -8,11 +8,15 @@ type ProblemText = Pick<Problem, 'text' | 'next'>;
 export const NO_ACTION_TITLE = 'No action taken';
 
 export function formatNoViewableClusters(): string {
-  return 'You do not have permission to view any of the configured clusters.';
+  return 'You do not have permission to view any cluster here.';
+}
+
+export function formatThreadNotViewable(): string {
+  return 'You do not have permission to view the cluster that this thread is about.';
 }
 
 export function formatAskForRoleHint(): string {
-  return 'Ask an administrator to give you a role in clusters.yaml.';
+  return "Enter the command in the cluster's own channel, or ask an administrator to give you a role in clusters.yaml.";
 }
 
 export function formatInternalError(): ProblemText {

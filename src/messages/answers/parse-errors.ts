@@ -50,7 +50,9 @@ export function formatUnknownCommand(typed: string, suggestion: string | null): 
 
 export function formatUnknownCluster(typed: string, suggestion: string | null, configured: readonly string[]): string {
   const all =
-    configured.length === 0 ? 'No clusters are configured.' : `Configured clusters: ${formatNameList(configured)}.`;
+    configured.length === 0
+      ? "You cannot view any cluster here. Try the cluster's own channel."
+      : `Configured clusters: ${formatNameList(configured)}.`;
   return `Unknown cluster ${quoteInput(typed)}.${suggestion === null ? ` ${all}` : didYouMean(suggestion)}${formatShellSyntaxNotice(typed)}`;
 }
 

@@ -59,6 +59,7 @@ export const HELP_GROUPS = {
 export type HelpGroup = keyof typeof HELP_GROUPS;
 
 export const HELP_CARD = {
+  clusters: (names: readonly string[]) => `Clusters: ${names.join(', ')}.`,
   title: () => 'Lockstep commands',
   lead: () => 'Start with status, which names the next step. Every change is planned, approved and verified.',
   parameterColumns: () => ['parameter', 'description'],

@@ -193,6 +193,7 @@ export const HOME_PAGE = {
       incidents === 0 ? 'no open incidents' : plural(incidents, 'open incident'),
       approvals === 0 ? 'nothing to approve' : `${plural(approvals, 'run')} to approve`,
     ].join(', '),
+  noClusters: () => "This page shows the clusters on which you have a role. Without one, use a cluster's own channel.",
   awaitingApproval: () => 'Awaiting approval',
   openIncidents: () => 'Open incidents',
   inProgress: () => 'In progress',

@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { afterEach, describe, expect, test } from 'vitest';
+import type { SuggestRequest } from '../../../src/app/inbound/chat-api.ts';
 import { COMMANDS } from '../../../commands/index.ts';
 import { registerCommands } from '../../../src/adapters/discord/index.ts';
 import { buildRegistrationJson, NOTE_COMMAND_NAME } from '../../../src/adapters/discord/registration.ts';
@@ -214,6 +215,13 @@ describe('the Discord adapter with the real discord.js', () => {
     fails = true;
     const second = await server.autocomplete(ADA, OPS, 'status', 'cluster', 'pro').response;
     expect(second).toMatchObject({ kind: 'choices', data: { choices: [] } });
+  });
+
+  test('tells the app in which channel autocomplete is used, because that decides what the user may view', async () => {
+    const suggest = async ({ address }: SuggestRequest) => [{ label: 'channel', value: address?.channel ?? 'none' }];
+    const { server } = await startDiscordFixture({ suggest });
+    const response = await server.autocomplete(ADA, OPS, 'status', 'cluster', '').response;
+    expect(response).toMatchObject({ data: { choices: [{ value: OPS }] } });
   });
 
   test('creates one editable message when the same card is posted twice', async () => {

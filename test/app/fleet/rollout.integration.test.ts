@@ -187,6 +187,20 @@ test('without the setting, the plan warns of an incident that followed the relea
   );
 });
 
+test('that warning does not name a cluster that has another channel', async () => {
+  const team = await start({ channels: { slack: 'C2', discord: null } });
+  await team.type('Ada', 'upgrade staging');
+  await team.type('Ben', 'approve');
+  crash(team.sites.staging);
+  await team.watch(3);
+  await team.type('Ada', 'upgrade prod');
+  await team.watch(1);
+  expect(team.messages).toContainEqual(
+    expect.objectContaining(saying(/On another cluster, a critical incident opened .* after the upgrade/)),
+  );
+  expect(JSON.stringify(team.messages)).not.toContain('On staging, the');
+});
+
 test('a scheduled plan waits longer for its approval, and keeps no repair waiting', async () => {
   const team = await start({ approvals: { ...APPROVALS, scheduledExpiresMs: 86_400_000 } });
   await team.type('Ada', 'upgrade prod --at "in 2d"');

@@ -237,7 +237,7 @@ async function doctor(
 }
 
 async function help(platform: ChatPlatform): Promise<readonly CardSample[]> {
-  const stage = createStage({ platform, observation: healthy(), helpNotes: ['Clusters: prod.'] });
+  const stage = createStage({ platform, observation: healthy() });
   const base = { group: GROUP, title: 'Help' };
   return [
     pickSample({ ...base, id: 'help', views: ['helpMessage'] }, await stage.say('ada', 'help')),
