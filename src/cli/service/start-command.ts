@@ -19,6 +19,7 @@ import type { Log } from '../../ports/system.ts';
 import { reportFailure, reportUsageError, printStderr } from '../shared/usage-error.ts';
 import { readVersion } from '../shared/installation.ts';
 import { runLocalChecks } from '../shared/local-checks.ts';
+import { listAccessWarnings } from './access-warnings.ts';
 import type { MonitoringServer } from './monitoring.ts';
 import { buildHelpNotes, loadConfigured, openConfigured, type Setup } from '../shared/setup.ts';
 import { parseOptionsOnly, type PathOptions } from '../shared/options.ts';
@@ -64,9 +65,8 @@ async function serve(setup: Setup, { wait, ...paths }: PathOptions & { readonly 
   const { config, dataDir } = setup;
   const log = createLog({ level: config.logLevel });
   for (const secret of config.secrets) log.registerSecret(secret);
-  // All parts of the service share `clusters` and `notes`, and a reload updates both arrays in place.
+  // All parts of the service share `clusters`, and a reload updates that array in place.
   const clusters = [...config.clusters];
-  const notes = [...buildHelpNotes(setup)];
   let latest = setup;
   const reloadQueue = createReloadQueue({
     config,
@@ -80,7 +80,6 @@ async function serve(setup: Setup, { wait, ...paths }: PathOptions & { readonly 
       if (next === null) return;
       for (const secret of next.secrets) log.registerSecret(secret);
       latest = { ...setup, config: next };
-      notes.splice(0, notes.length, ...buildHelpNotes(latest));
     },
   });
   const stop = createShutdownSignal({ interrupts: true, onHangup: () => reloadQueue.request() });
@@ -95,7 +94,7 @@ async function serve(setup: Setup, { wait, ...paths }: PathOptions & { readonly 
     log,
     codeVersion: readVersion(),
     command: ['lockstep', ...process.argv.slice(2)].join(' '),
-    helpNotes: notes,
+    helpNotes: buildHelpNotes(setup),
     localChecks: (store) => runLocalChecks(latest, store),
     keep: () => latest.config.keep,
     print,
@@ -106,6 +105,8 @@ async function serve(setup: Setup, { wait, ...paths }: PathOptions & { readonly 
   if (started === null) return 0;
   if (!started.ok) return reportUsageError(started.error);
   service = started.value;
+  for (const warning of hasChat(config) ? listAccessWarnings(clusters) : [])
+    printStderr(`lockstep: warning: ${warning}`);
   reloadQueue.begin(service);
   systemd.ready();
   return runUntilStopped(service, systemd, stop);

@@ -18,7 +18,6 @@ import {
   CONSOLE_STARTUP_ERRORS,
   formatConfigErrorSummary,
   formatSimulationNotice,
-  formatClustersFooter,
   formatSimulatorFooter,
 } from '../../messages/cli/console.ts';
 import { SERVICE_COMMAND_ERRORS } from '../../messages/cli/service.ts';
@@ -246,7 +245,6 @@ function failed(exitCode: number): SetupResult {
   return { ok: false, exitCode };
 }
 
-export function buildHelpNotes({ rehearsal, config }: Pick<Setup, 'rehearsal' | 'config'>): readonly string[] {
-  if (rehearsal === null) return [formatClustersFooter(config.clusters.map((cluster) => cluster.name))];
-  return [formatSimulatorFooter(rehearsal.scenario)];
+export function buildHelpNotes({ rehearsal }: Pick<Setup, 'rehearsal'>): readonly string[] {
+  return rehearsal === null ? [] : [formatSimulatorFooter(rehearsal.scenario)];
 }

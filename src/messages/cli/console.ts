@@ -108,10 +108,6 @@ export function formatSimulatorRunning(scenario: string, config: string): string
 }
 
 /** Returns the footer of the `help` reply. */
-export function formatClustersFooter(clusters: readonly string[]): string {
-  return `Clusters: ${clusters.join(', ')}.`;
-}
-
 export function formatSimulatorFooter(scenario: string): string {
   return `This is the simulation "${scenario}", not production. To try another, restart with --scenario NAME (see "lockstep help rehearsal").`;
 }

@@ -4,6 +4,7 @@ import type { Problem } from '../../domain/common/problem.ts';
 import { isScheduled, type Run, type RunState } from '../../domain/run/run.ts';
 import { assertNever } from '../../domain/common/assert-never.ts';
 import type { Hint } from '../hint.ts';
+import { listTruncated } from '../../text/grammar.ts';
 import { formatSeconds } from '../../text/time.ts';
 import { getPackaging } from '../../domain/observation/packaging.ts';
 
@@ -13,6 +14,17 @@ export function formatNoChatWarning(consoleCommand: string): string {
     'No chat token is set, so no alerts or approval requests are posted. Monitoring and metrics still work. ' +
     `To use chat, set SLACK_BOT_TOKEN and SLACK_APP_TOKEN, or DISCORD_BOT_TOKEN. To attach a console: ${consoleCommand}`
   );
+}
+
+export function formatOpenViewersWarning(clusters: readonly string[]): string {
+  return (
+    `With viewers: ["*"], everyone in your workspace or server can read the incidents, notes and log lines of ${listTruncated(clusters)}. ` +
+    "Remove that line from clusters.yaml to limit users without a role to the cluster's channel."
+  );
+}
+
+export function formatNoChannelWarning(clusters: readonly string[]): string {
+  return `No channel is set for ${listTruncated(clusters)}, so no plans are posted in chat, and only users with a role get replies. Add channels in clusters.yaml.`;
 }
 
 interface StartupParams {
