@@ -13,6 +13,7 @@ import { readMaintenanceFacts, readRaftLog, readRemovalFacts } from './model-rea
 import { createFailpoints } from '../../src/engine/failpoints.ts';
 import { processPendingApprovals } from '../../src/app/run/pending-approvals.ts';
 import { startWatch } from '../../src/app/watch/start-watch.ts';
+import { saveWatchSetting } from '../../src/app/watch/watch-settings.ts';
 import { REBOOT_REQUIRED_FILE } from '../../src/simulator/model/reboot.ts';
 import { simulate } from './simulation.ts';
 import { recordWebhookResult } from '../../src/app/watch/webhook-health.ts';
@@ -148,7 +149,7 @@ function createMemberPorts(sites, { clock, sleep, advanceTo }) {
   };
 }
 
-/** Each spec has a `name`, and may have a `size`, `hasCeph`, `builds` (see `SimulationOptions`), and any setting of a cluster. */
+/** Each spec has a `name`, and may have a `size`, `hasCeph`, `builds` (see `SimulationOptions`), `isMonitored`, and any setting of a cluster. */
 export function buildFleetClusters(specs) {
   return specs.map(({ size = 3, ...spec }) => ({
     ...aCluster(),
@@ -170,6 +171,8 @@ export function startFleet(clusters, { slack, discord, webhook, outbox, onTurn =
   const { probe, exec, maintenance, raftLogs, offers, stager } = createMemberPorts(sites, time);
   const [database, locks, errors] = [createMemoryStore(), createFakeLocks(clock), []];
   const failpoints = createFailpoints();
+  for (const { name } of clusters.filter(({ isMonitored }) => isMonitored === false))
+    void saveWatchSetting(database, name, { on: false, mutedUntil: null, by: null });
   let ids = 0;
 
   function start() {

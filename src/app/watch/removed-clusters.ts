@@ -24,7 +24,7 @@ export async function closeRemovedClusters(
     if (clusters.some(({ name }) => name === cluster)) continue;
     await withRecordLock(store, cluster, () => closeProblems(deps, cluster));
     await store.setMeta(META_KEYS.watchState(cluster), serializeWatchState(INITIAL_WATCH_STATE));
-    if ((await findWatchSetting(store, cluster)).on === true) lines.push(REMOVED_CLUSTER.monitoringEnded(cluster));
+    if ((await findWatchSetting(store, cluster)).on === false) lines.push(REMOVED_CLUSTER.wasUnmonitored(cluster));
     const incident = incidents.find((one) => one.cluster === cluster);
     if (incident === undefined) continue;
     await store.changeIncident({

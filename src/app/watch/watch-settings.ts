@@ -1,6 +1,6 @@
 /**
- * Determines whether a cluster is monitored, how often, and until when it is muted. Settings made with `watch` are
- * persisted and override the configuration.
+ * Determines whether a cluster is monitored, how often, and until when it is muted. The service monitors every cluster
+ * unless a user has turned that off. Settings made with `watch` are persisted.
  */
 import * as z from 'zod';
 import type { ClusterName } from '../../domain/common/ids.ts';
@@ -13,11 +13,11 @@ import type { MetaEntry, Store } from '../../ports/store.ts';
 import { isStandaloneConsole } from '../routing/card-addresses.ts';
 import type { WatchDeps } from './watch-deps.ts';
 
-/** Probe period if a user turned on monitoring for a cluster that has no configured period. */
-const DEFAULT_PERIOD_MS = 60_000;
+/** Probe period of a cluster that has none in the configuration. */
+export const DEFAULT_PERIOD_MS = 60_000;
 
 const SETTING = z.object({
-  /** Whether a user turned monitoring on or off, or null to follow the configuration. */
+  /** Whether a user turned monitoring on or off, or null if no user has. */
   on: z.boolean().nullable().catch(null),
   /** When monitoring last started afresh, as after `watch on`, in ms since the epoch. */
   onSince: z.number().optional().catch(undefined),
@@ -37,7 +37,7 @@ export type WatchSetting = Readonly<z.infer<typeof SETTING>>;
 
 const NO_OVERRIDE: WatchSetting = { on: null, mutedUntil: null, by: null };
 
-/** With `asked`, a cluster is monitored only if a user ran `watch on` for it, regardless of the configuration. */
+/** With `configured`, every cluster is monitored until `watch off`. With `asked`, none is until `watch on`. */
 type WatchScope = 'configured' | 'asked';
 
 /** A standalone console is a user's session rather than the service, so it monitors a cluster only after `watch on`. */
@@ -51,8 +51,8 @@ export function getWatchPeriod(
   { on }: WatchSetting,
   scope: WatchScope,
 ): number | null {
-  if (on ?? (scope === 'configured' && watchEveryMs !== null)) return watchEveryMs ?? DEFAULT_PERIOD_MS;
-  return null;
+  const isMonitored = on ?? scope === 'configured';
+  return isMonitored ? (watchEveryMs ?? DEFAULT_PERIOD_MS) : null;
 }
 
 export function isMuted({ mutedFrom = 0, mutedUntil }: WatchSetting, now: number): boolean {

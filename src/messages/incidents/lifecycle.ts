@@ -53,6 +53,6 @@ export const REMOVED_CLUSTER = {
   resolution: (cluster: string) => `The cluster ${cluster} is no longer in the configuration, so its state is unknown.`,
   incidentResolved: (cluster: string, incident: string) =>
     `Resolved incident ${incident}, because ${cluster} is no longer in the configuration.`,
-  monitoringEnded: (cluster: string) =>
-    `${cluster} was monitored through "watch on". If you renamed it, turn monitoring on again under its new name.`,
+  wasUnmonitored: (cluster: string) =>
+    `Monitoring was off for ${cluster}. If you renamed it, it is monitored until you enter "watch off" with its new name.`,
 } as const;

@@ -72,7 +72,7 @@ test('a renamed member is one warning with the rename', async () => {
 });
 
 test('a cluster of 50 members is healthy, and its two faults are told apart', async () => {
-  const team = await startTeam({ name: 'big', size: 50, watchEveryMs: null });
+  const team = await startTeam({ name: 'big', size: 50, isMonitored: false });
   const { big } = team.sites;
   expect(await team.type('Dan', 'status')).toMatchObject([saying(/50 of 50 members online/, { tone: 'good' })]);
   big.cutPower(['m17']);

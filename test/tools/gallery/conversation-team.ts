@@ -3,6 +3,7 @@
  * buttons and type the commands that the test servers show them.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
+import { DAY_MS } from '../../../src/domain/time/units.ts';
 import { getSeriesBuilds } from '../../../src/simulator/builds.ts';
 import { buildLayout } from '../../../src/simulator/host/layout.ts';
 import { writeFaults } from '../../../src/simulator/host/prepare.ts';
@@ -180,7 +181,7 @@ export async function openTeam(cleanup: Cleanup) {
   const isAlerting = async (): Promise<boolean> =>
     (await findWatchState(lockstep.store, cluster.name)).badSince !== null;
 
-  function setProbeInterval(watchEveryMs: number | null): void {
+  function setProbeInterval(watchEveryMs: number): void {
     clusters[0] = { ...cluster, watchEveryMs };
     service.reconfigured();
   }
@@ -197,7 +198,7 @@ export async function openTeam(cleanup: Cleanup) {
     /** Lets monitoring see the healthy cluster, and then plays a fault that takes full effect between two probes. */
     async breakCluster(fault: (actions: ScenarioActions) => void, hasTakenEffect: () => boolean): Promise<void> {
       await until('the first probe', async () => (await loadRecord(lockstep.store, cluster.name)).members);
-      setProbeInterval(null);
+      setProbeInterval(365 * DAY_MS);
       fault(actions);
       await until('the fault', hasTakenEffect);
       setProbeInterval(PROBE_INTERVAL_MS);

@@ -98,7 +98,7 @@ async function showOverview(team) {
 }
 
 export async function buildExamples(): Promise<Readonly<Record<string, string>>> {
-  const downgraded = { name: 'prod', builds: { pair: 'plain', from: 'higher' }, watchEveryMs: null };
+  const downgraded = { name: 'prod', builds: { pair: 'plain', from: 'higher' }, isMonitored: false };
   return {
     ...(await play([downgraded], showVersionSkew)),
     ...(await play(['prod'], showTwoFaults)),
