@@ -30,7 +30,6 @@ export const WATCH_SETTING_TEXT = {
   notMuted: (cluster: string) => `Alerts for ${cluster} are not muted.`,
   keepsProbing: () => 'Lockstep keeps probing and records the results.',
   alertsUntilThen: () => 'Until it starts, alerts are on.',
-  nothingToMute: (cluster: string) =>
-    `Monitoring is off for ${cluster}, so this only mutes the reminders of a paused run.`,
+  nothingToMute: (cluster: string) => `Monitoring is off for ${cluster}, so there are no alerts to mute.`,
   noAlerts: (cluster: string) => `There are no alerts until someone enters "watch on ${cluster}".`,
 } as const;

@@ -51,9 +51,12 @@ describe('the approvers that a card asks', () => {
   });
 });
 
-test('an incident mentions the users in notify, and no one if notify is not set', () => {
-  expect(getIncidentMentions(cluster)).toEqual(['slack:group:S1']);
-  expect(getIncidentMentions({})).toEqual([]);
+test("an incident mentions the users in notify, or else the operators' chat accounts", () => {
+  const operators = ['*', 'slack:U1', 'discord:role:7', 'console:ben', 'console:unlinked'];
+  const unset = { ...aCluster({ roles: { operators } }), people: [['console:ben', 'slack:U2']] };
+  expect(getIncidentMentions({ ...unset, ...cluster })).toEqual(['slack:group:S1']);
+  expect(getIncidentMentions(unset)).toEqual(['slack:U1', 'discord:role:7', 'slack:U2']);
+  expect(getIncidentMentions({ ...unset, notify: [] })).toEqual([]);
   expect(getIncidentMentions(undefined)).toEqual([]);
 });
 

@@ -9,13 +9,32 @@ import { isPartOf } from '../../domain/watch/shared-outage.ts';
 import { findLeadAccount } from '../incident/handover.ts';
 import type { AppDeps } from '../context/deps.ts';
 
+/** Returns those in `notify`, which defaults to the operators. */
 export function getIncidentMentions(cluster: ClusterConfig | undefined): readonly string[] {
-  return limitMentions(cluster?.notify ?? []);
+  if (cluster === undefined) return [];
+  return limitMentions(cluster.notify ?? cluster.roles.operators.flatMap((one) => listChatAccounts(cluster, one)));
 }
 
-/** A requester at a console cannot be mentioned, so those in `notify` stand in. */
+/** A console user can be mentioned only through the accounts that `people` links to them. */
+function listChatAccounts(cluster: ClusterConfig | undefined, principal: string): readonly string[] {
+  if (isChatPrincipal(principal)) return [principal];
+  return cluster?.people?.find((accounts) => accounts.includes(principal))?.filter(isChatPrincipal) ?? [];
+}
+
+/** Those in `notify` stand in for a requester who cannot be mentioned. */
 export function getRequesterMentions(cluster: ClusterConfig | undefined, run: Run | undefined): readonly string[] {
-  return run !== undefined && isChatPrincipal(run.requestedBy) ? [run.requestedBy] : getIncidentMentions(cluster);
+  const accounts = run === undefined ? [] : listChatAccounts(cluster, run.requestedBy);
+  return accounts.length > 0 ? accounts : getIncidentMentions(cluster);
+}
+
+/** Returns the requester, the lead of the cluster's incident and those in `notify`, for a run that has stopped by itself. */
+export async function loadStoppedRunMentions(
+  store: AppDeps['store'],
+  cluster: ClusterConfig | undefined,
+  { requestedBy }: Run,
+): Promise<readonly string[]> {
+  const leads = await loadLeadMentions(store, cluster);
+  return limitMentions([...listChatAccounts(cluster, requestedBy), ...leads, ...getIncidentMentions(cluster)]);
 }
 
 /** Leaves out the requester, even if they may approve. */
@@ -48,8 +67,14 @@ export async function loadIncidentMentions(
     ({ name }) => name === cluster || (outage?.lead === cluster && isPartOf(outage, name)),
   );
   const own = affected.find(({ name }) => name === cluster);
-  const incident = own === undefined ? null : await deps.store.findOpenIncident(own.name);
-  const lead = incident === null ? null : await findLeadAccount(deps.store, incident);
-  const leads = lead !== null && isChatPrincipal(lead) ? [lead] : [];
-  return limitMentions([...leads, ...affected.flatMap(({ notify = [] }) => notify)]);
+  return limitMentions([...(await loadLeadMentions(deps.store, own)), ...affected.flatMap(getIncidentMentions)]);
+}
+
+async function loadLeadMentions(
+  store: AppDeps['store'],
+  cluster: ClusterConfig | undefined,
+): Promise<readonly string[]> {
+  const incident = cluster === undefined ? null : await store.findOpenIncident(cluster.name);
+  const lead = incident === null ? null : await findLeadAccount(store, incident);
+  return lead === null ? [] : listChatAccounts(cluster, lead);
 }

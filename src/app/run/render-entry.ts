@@ -1,5 +1,5 @@
 /** Renders the message that posts a timeline entry, and chooses whom it mentions. */
-import { type Platform, isChatPrincipal, limitMentions } from '../../domain/common/person.ts';
+import { type Platform, isChatPrincipal } from '../../domain/common/person.ts';
 import type { Action } from '../../chat/message.ts';
 import { alertMessage, eventMessage, warningMessage } from '../../chat/views/thread.ts';
 import { findUnreportedImpact } from '../../domain/incident/incident-impact.ts';
@@ -23,7 +23,7 @@ import { loadRecord } from '../problems/stored-record.ts';
 import { findOngoingOutage } from '../problems/stored-outages.ts';
 import { loadReportSubject, MAX_FILE_ENTRIES, renderExportFile } from '../incident/timeline-export.ts';
 import { loadPackaging } from '../status/run-history.ts';
-import { getApproverMentions, getIncidentMentions, getRequesterMentions, loadIncidentMentions } from './mentions.ts';
+import { getApproverMentions, getRequesterMentions, loadIncidentMentions, loadStoppedRunMentions } from './mentions.ts';
 
 export type RenderDeps = Pick<AppDeps, 'store' | 'clock' | 'clusters' | 'tokenKey' | 'codeVersion'>;
 
@@ -129,12 +129,19 @@ function buildActions(deps: RenderDeps, { cluster, says = [] }: TimelineEntry, p
   return buildCommandActions(deps.tokenKey, [{ label: 'Plan upgrade', line: `upgrade ${cluster}`, style: 'primary' }]);
 }
 
+/** A pause or its reminder. A resume that is refused only answers the user who has just asked for it. */
+function reportsPause({ kind, run, says = [] }: TimelineEntry): boolean {
+  if (kind === 'run-paused') return !says.some(({ code }) => code === 'not-resumed');
+  return kind === 'watch-said' && run !== null && says.some((event) => 'mentions' in event);
+}
+
 /**
  * A reminder mentions the approvers while approval is still pending. An incident that is escalated, reopened or
  * joined by a new alert mentions the cluster's `notify` list again, as does any other reminder.
  */
 async function loadMentions(deps: RenderDeps, entry: TimelineEntry, run: Run | undefined): Promise<readonly string[]> {
   const cluster = entry.cluster === null ? undefined : findCluster(deps, entry.cluster);
+  if (run !== undefined && reportsPause(entry)) return loadStoppedRunMentions(deps.store, cluster, run);
   if (isAlertReminder(entry))
     return loadIncidentMentions(deps, (await findOngoingOutage(deps.store, entry.cluster))?.lead ?? entry.cluster);
   if (entry.kind === 'incident-worsened' || entry.kind === 'incident-reopened')
@@ -148,7 +155,7 @@ async function loadMentions(deps: RenderDeps, entry: TimelineEntry, run: Run | u
   // A rollout that is held back has left the cluster as it was, so it needs nobody on call.
   if (entry.says?.some(({ code }) => code === 'rollout-held') === true) return getRequesterMentions(cluster, run);
   if (entry.kind === 'run-stale' && run?.plan.startsAt !== undefined && !isSequel)
-    return limitMentions([...getIncidentMentions(cluster), run.requestedBy].filter(isChatPrincipal));
+    return loadStoppedRunMentions(deps.store, cluster, run);
   if (entry.kind === 'expired' && run !== undefined) return [run.requestedBy].filter(isChatPrincipal);
   const isReminder = entry.kind === 'approval-asked' && isByLockstep(entry);
   const asksAgain = entry.says?.some(({ code }) => code === 'approve-again') === true;

@@ -43,7 +43,7 @@ export interface AlertContext {
 
 /** Leaves out the alerts that the pause of the incident's run has already reported. */
 export function listAudibleAlerts({ alerts, isNew }: Trouble, run: Run | null): readonly Alert[] {
-  // A pause mentions nobody, so a member that worked before must still call people. None did before a quorum recovery.
+  // The outage of a member that worked before the run needs its own alert. No member worked before a quorum recovery.
   const wasOut = !isNew || run?.strategy === 'recover-quorum';
   return alerts.filter(({ finding }) => !wasOut || !isStoppedForPausedRun(finding, run));
 }

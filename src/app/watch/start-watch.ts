@@ -178,7 +178,7 @@ async function runIteration(context: LoopContext, cluster: ClusterConfig, loopSt
   });
 }
 
-/** A paused run needs a person whether or not the cluster is monitored. */
+/** A paused run needs a person even if the cluster is muted or not monitored. */
 async function remind(
   deps: WatchDeps,
   cluster: ClusterConfig,
@@ -187,7 +187,7 @@ async function remind(
 ): Promise<void> {
   const now = deps.clock.monotonicMs();
   loopState.alertingSince = monitoring.isOn && !monitoring.isMuted ? (loopState.alertingSince ?? now) : null;
-  if (now < loopState.remindAt || monitoring.isMuted) return;
+  if (now < loopState.remindAt) return;
   loopState.remindAt = now + REMINDER_POLL_MS;
   const repeatsAlerts = now - (loopState.alertingSince ?? now) >= ALERT_REMINDER_DELAY_MS;
   // A write that fails must not keep the probe from running.

@@ -7,6 +7,7 @@ import { createIds } from '../../adapters/system/ids.ts';
 import { createWebhook } from '../../adapters/webhook/http.ts';
 import type { DoctorCheck } from '../../app/context/deps.ts';
 import type { ChatAdapter } from '../../app/inbound/chat-api.ts';
+import { getIncidentMentions } from '../../app/run/mentions.ts';
 import type { Config } from '../../config/load.ts';
 import type { Platform } from '../../domain/common/person.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
@@ -67,9 +68,11 @@ async function loadDiscord(
   return createDiscordChat({
     ...discord,
     get channels() {
-      return clusters.flatMap(({ name, channels: { discord: channel }, notify = [], roles }) =>
-        channel === null ? [] : [{ cluster: name, channel, mentioned: [...notify, ...roles.approvers] }],
-      );
+      return clusters.flatMap((cluster) => {
+        const channel = cluster.channels.discord;
+        const mentioned = [...getIncidentMentions(cluster), ...cluster.roles.approvers];
+        return channel === null ? [] : [{ cluster: cluster.name, channel, mentioned }];
+      });
     },
     commands: COMMANDS,
     ...system,

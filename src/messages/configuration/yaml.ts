@@ -133,7 +133,7 @@ export const YAML_ERRORS = {
 const EMPTY_KEY_HINTS: Readonly<Record<string, string>> = {
   access: 'Use read-only, restricted or shell, or remove the key to use shell.',
   channels: 'Add the channel IDs, or remove the key to disable automatic posts.',
-  notify: 'List the users to mention when an incident opens, or remove the key to mention no one.',
+  notify: 'List the users to mention when an incident opens, or remove the key to mention the operators.',
   roles: 'Assign the roles, or remove the key to give the channel read access and no one write access.',
   guests: 'Use true or false, or remove the key so that "*" matches only members of your own organization.',
   approvals: 'Add the approval rules, or remove the key to require one approver other than the requester.',

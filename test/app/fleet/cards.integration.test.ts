@@ -2,7 +2,7 @@
 import { setImmediate } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { injectFault, repairHost } from '../../tools/explorer/hosts.ts';
-import { listCalls, listTopLevel, startTeam } from './team.ts';
+import { listCalls, listTopLevel, ON_CALL, startTeam } from './team.ts';
 
 async function startOutage(...faults: readonly (readonly [string, string])[]) {
   const team = await startTeam('prod');
@@ -152,7 +152,7 @@ test.each([
   expect(card.text.replaceAll(/\s+/g, ' ')).toMatch(new RegExp(`Now: ${cardStep}.*\\. Then open the paused run`));
   expect(listReplies(team.messages).find(({ text }) => text.includes('Detected')).text).toContain(`Now: ${statusStep}`);
   const pauses = listReplies(team.messages).filter(({ summary }) => summary.includes('paused'));
-  expect(pauses.map(({ mentions }) => mentions)).toEqual([[]]);
+  expect(pauses.map(({ mentions }) => mentions)).toEqual([['slack:U1', ON_CALL]]);
   const status = listTopLevel(await team.type('Ada', 'status prod')).at(-1);
   expect(status.text.match(/Now:.*/g)).toEqual([expect.stringContaining(statusStep)]);
 });
