@@ -2,6 +2,8 @@
  * Delivers timeline entries to the webhook, in order and at least once. The timeline is the queue: an event is
  * committed with the change that it reports, and a cursor in the `meta` table marks what has been handled.
  */
+import type { InstanceImpact } from '../domain/cluster/impact.ts';
+import { findImpact } from '../domain/incident/incident-impact.ts';
 import { computeBackoffMs } from '../domain/time/backoff.ts';
 import { DAY_MS } from '../domain/time/units.ts';
 import { isByLockstep, type TimelineEntry, type TimelineKind } from '../domain/timeline/timeline.ts';
@@ -35,8 +37,9 @@ function findEventName(entry: TimelineEntry): WebhookEventName | null {
   // Lockstep's own entries of this kind are reminders.
   if (entry.kind === 'approval-asked') return isByLockstep(entry) ? null : 'approval.requested';
   const [payload] = entry.says ?? [];
-  // The end of a shared outage changes no cluster's incident.
-  if (payload?.code === 'reachable') return null;
+  // The end of a shared outage changes no cluster's incident, and a relapse repeats a change that has its own event.
+  if (payload?.code === 'reachable' || payload?.code === 'relapse') return null;
+  if (payload?.code === 'reminder') return 'incident.updated';
   if (payload?.code === 'start-blocked') return 'warning';
   if (payload?.code === 'watch-changed' || payload?.code === 'start-possible') return 'notice';
   if (entry.says?.some((one) => 'mentions' in one) === true)
@@ -72,6 +75,17 @@ async function findSeverity(
     .at(-1);
 }
 
+const ALERT_EVENTS: readonly WebhookEventName[] = ['incident.opened', 'incident.reopened', 'incident.updated'];
+/** Number of a cluster's recent notes to search for the last change of the affected instances. */
+const IMPACT_SEARCH_LIMIT = 1_000;
+
+/** Returns the instances that were affected at the time of the entry. */
+async function findImpactAt(store: Store, { cluster, sequence }: TimelineEntry): Promise<InstanceImpact | undefined> {
+  if (cluster === null) return undefined;
+  const notes = await store.listTimeline({ cluster, kind: 'note', until: sequence, limit: IMPACT_SEARCH_LIMIT });
+  return notes.map(findImpact).findLast((impact) => impact !== undefined);
+}
+
 /** A warning is not repeated, and an end closes what the receiver may have opened. */
 function isStillNeeded(event: WebhookEventName, incident: Incident | null, run: Run | null): boolean {
   if (event === 'warning' || event === 'incident.resolved' || event === 'run.ended') return true;
@@ -104,6 +118,7 @@ export function createWebhookDeliverer(
     const incident = entry.incident === null ? null : await store.findIncident(entry.incident);
     const run = entry.run === null ? null : await store.findRun(entry.run);
     if (clock.nowMs() - at > MAX_EVENT_AGE_MS && !isStillNeeded(event, incident, run)) return null;
+    const impact = ALERT_EVENTS.includes(event) ? await findImpactAt(store, entry) : undefined;
     return {
       id: hash.slice(0, 32),
       event,
@@ -114,7 +129,7 @@ export function createWebhookDeliverer(
       run: entry.run,
       outcome: event === 'run.ended' ? findOutcome(entry, run) : null,
       finding: entry.finding ?? null,
-      text: formatWebhookText(entry, incident, run ?? undefined),
+      text: formatWebhookText(entry, incident, run ?? undefined, impact),
     };
   }
 

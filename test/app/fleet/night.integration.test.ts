@@ -12,7 +12,7 @@ async function crash(team, members = ['m2', 'm3']) {
   return listCalls(await team.watch())[0];
 }
 
-test('an alert is repeated until someone acknowledges it, in chat only', async () => {
+test('an alert is repeated until someone acknowledges it, in chat and to the webhook', async () => {
   const team = await startTeam('prod');
   const card = await crash(team);
   const events = team.events.length;
@@ -21,7 +21,7 @@ test('an alert is repeated until someone acknowledges it, in chat only', async (
   expect(reminders[1]).toMatchObject(
     saying(/critical incident has not been acknowledged/, { mentions: [ON_CALL], thread: null }),
   );
-  expect(team.events).toHaveLength(events);
+  expect(team.events.slice(events).map(({ event }) => event)).toEqual(['incident.updated', 'incident.updated']);
   await team.press('Ben', reminders[1], 'Acknowledge');
   expect(listCalls(await team.watch(250))).toEqual([]);
 });

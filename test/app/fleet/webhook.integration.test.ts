@@ -36,5 +36,6 @@ test('a failure shows once in the channel, and an open incident is delivered day
   expect(team.events).toMatchObject([
     { event: 'incident.opened', severity: 'major' },
     { event: 'incident.updated', severity: 'critical' },
+    saying(/not been acknowledged for 2 d/, { event: 'incident.updated', severity: 'critical' }),
   ]);
 });
