@@ -6,6 +6,7 @@ import { listDownHosts } from '../../domain/diagnosis/health.ts';
 import { takeProblems } from '../../domain/incident/incident-record.ts';
 import { type Incident, type IncidentSeverity, isMoreSevere } from '../../domain/incident/incident.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
+import type { ProblemRecord } from '../../domain/problems/record.ts';
 import { isExplainedAlert } from '../../domain/problems/symptoms.ts';
 import type { SharedOutage } from '../../domain/watch/shared-outage.ts';
 import { formatIncidentChange, formatRelapse, type Relapse } from '../../messages/incidents/alerts.ts';
@@ -39,7 +40,7 @@ export async function publishAlert(deps: WatchDeps, cluster: ClusterConfig, noti
   const headline = outage ?? title;
   const details: IncidentDetails = {
     title,
-    severity: getIncidentSeverity(notification),
+    severity: getIncidentSeverity(notification, stored.record),
     origin: 'watch',
     because: { findings: alerts.map(({ kind }) => kind), since: badSince, headline },
     isUnrelated: await isUnrelatedToLastIncident(deps.store, cluster.name, notification.problems),
@@ -131,7 +132,7 @@ async function openIncident(
 }
 
 /** Raises the severity of an open incident if a new alert is more severe, which makes it unacknowledged. */
-async function escalateIncident(
+export async function escalateIncident(
   deps: WatchDeps,
   incident: Incident,
   severity: IncidentSeverity,
@@ -144,9 +145,11 @@ async function escalateIncident(
   return changed.incident;
 }
 
-function getIncidentSeverity({ alerts, anyServes }: Trouble): IncidentSeverity {
+function getIncidentSeverity({ alerts, anyServes }: Trouble, { instances }: ProblemRecord): IncidentSeverity {
   if (!anyServes) return 'critical';
   const isHostDown = listDownHosts({ findings: alerts.map(({ finding }) => finding) }).length > 0;
-  const areSeveralOut = new Set(alerts.flatMap(({ members }) => members)).size > 1;
-  return isHostDown || areSeveralOut || alerts.some(({ severity }) => severity === 'critical') ? 'major' : 'minor';
+  const out = new Set<string>(alerts.flatMap(({ members }) => members));
+  const isInstanceDown = instances.some(({ member, condition }) => condition === 'down' && out.has(member));
+  const isCritical = alerts.some(({ severity }) => severity === 'critical');
+  return isHostDown || isInstanceDown || isCritical || out.size > 1 ? 'major' : 'minor';
 }

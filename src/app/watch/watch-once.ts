@@ -34,6 +34,7 @@ import type { AlertMetrics } from '../../ports/metrics.ts';
 import { toFindingSamples } from '../problems/metric-samples.ts';
 import { serializeWatchState } from '../problems/stored-notices.ts';
 import { correlateOutage } from './correlate-outages.ts';
+import { escalateForDownInstances } from './down-instances.ts';
 
 export interface CachedWatchState {
   readonly state: WatchState;
@@ -123,12 +124,16 @@ async function runPass(
     return decideNotifications(from, record, assessment, { ...conditions, holdsIncident, incident });
   };
   try {
-    const { notifications, again, state } = decide(told, await recordProbe(deps, cluster, diagnosis, observation));
+    const recorded = await recordProbe(deps, cluster, diagnosis, observation);
+    const { notifications, again, state } = decide(told, recorded);
+    const hasAlert = notifications.some(({ kind }) => kind === 'trouble');
+    // An alert sets the severity itself, and an executing run stops instances on purpose.
+    if (!hasAlert && !conditions.isMuted && scope === null) await escalateForDownInstances(deps, cluster, recorded);
     const isAlertDue = notifications.some((one) => one.kind === 'trouble' && one.isNew);
     const shared = await correlateOutage(deps, cluster, { isAlertDue, stopping });
     for (const one of notifications)
       await publishNotification(deps, cluster, one.kind === 'trouble' && shared !== null ? { ...one, shared } : one);
-    if (notifications.some(({ kind }) => kind === 'trouble')) await postIncidentLog(deps, cluster, diagnosis, stopping);
+    if (hasAlert) await postIncidentLog(deps, cluster, diagnosis, stopping);
     // Do not query the members for updates while a run is executing on them.
     if (!conditions.awaitsRun) updateChecker?.check(cluster, observation);
     const writtenAt = await saveState(deps, cluster.name, before, state);
