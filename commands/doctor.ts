@@ -1,5 +1,5 @@
 /** `doctor`: checks Lockstep's own prerequisites, locally and on the members. */
-import { doctor as examineAll } from '../src/app/status/doctor-checks.ts';
+import { doctor as examineAll } from '../src/app/watch/doctor-command.ts';
 import { argument, defineCommand } from '../src/app/parser/command-definition.ts';
 
 export const doctor = defineCommand({

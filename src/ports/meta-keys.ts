@@ -20,6 +20,9 @@ export const META_KEYS = {
   /** The sequence number of the last timeline entry that the webhook has been given. */
   webhookCursor: 'webhook-cursor',
 
+  /** The chats, webhook and metrics that the service had at its last start. */
+  alertOutlets: 'alert-outlets',
+
   /** Since when and why the webhook has been failing. */
   webhookFailure: 'webhook-failure',
   /** The outcome of the service's last heartbeat. */

@@ -1,6 +1,5 @@
-/** Implements `doctor`: checks each of Lockstep's prerequisites, and gives a next step for every failed check. */
+/** The checks of `doctor`: examines each of Lockstep's prerequisites, and gives a next step for every failed check. */
 import { type Diagnosis, runDiagnosisRules } from '../../domain/diagnosis/index.ts';
-import { doctorData, doctorDetailMessage, doctorMessage } from '../../chat/views/doctor.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import { MEMBER_COMMANDS } from '../../lxd/member-commands.ts';
 import { isSupported, type ClusterObservation, type MemberObservation } from '../../domain/observation/observation.ts';
@@ -19,8 +18,6 @@ import {
   describeStandaloneMembers,
   describeUnreadMemberList,
 } from '../../messages/answers/doctor-access.ts';
-import { selectClusters } from '../context/cluster-lookup.ts';
-import type { CommandContext } from '../context/command-context.ts';
 import type { AppDeps, DoctorCheck } from '../context/deps.ts';
 import { checkAccess } from './doctor-access.ts';
 import { findClusterPackaging, getPackaging } from '../../domain/observation/packaging.ts';
@@ -31,16 +28,6 @@ import { formatUnchecked } from '../../messages/cards/status.ts';
 /** `doctor` warns if a member's clock is off by this much, because log timestamps become hard to compare. */
 const CLOCK_WARN_MS = 5_000;
 const CLOCK_FAIL_MS = 60_000;
-
-export async function doctor(ctx: CommandContext, name: string | null): Promise<void> {
-  const selected = selectClusters(ctx, name);
-  const all = await runDoctorChecks(ctx.deps, selected);
-  const checks = all.filter(({ clusters = [] }) => clusters.every((one) => selected.some((each) => each.name === one)));
-  const root = await ctx.post({ message: doctorMessage(checks), data: doctorData(checks) });
-  const problemCount = checks.filter(({ state }) => state !== 'ok').length;
-  if (problemCount > 0)
-    await ctx.post({ message: doctorDetailMessage(checks), data: null }, ctx.address.thread ?? root);
-}
 
 export async function runDoctorChecks(
   deps: Pick<AppDeps, 'localChecks' | 'prober' | 'releases'>,

@@ -18,6 +18,7 @@ import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import { DOCTOR_CARD } from '../../messages/cards/answers.ts';
 import { ARGUMENT_ERRORS } from '../../messages/cli/arguments.ts';
 import { formatShellUsage } from '../../messages/cli/manual.ts';
+import { checkAlertsFromShell } from '../shared/alert-checks.ts';
 import { expandBundledPaths } from '../shared/installation.ts';
 import { runLocalChecksWithoutLock, toConfigChecks } from '../shared/local-checks.ts';
 import type { InstalledAccess } from '../member-setup/settings.ts';
@@ -36,6 +37,8 @@ export interface DoctorOptions extends PathOptions {
   readonly json?: boolean;
   /** The mode that `init` has just set up, which the administrator has yet to write into the configuration. */
   readonly access?: InstalledAccess;
+  /** Set by `init`, which connects the members before the administrator chooses a channel. */
+  readonly skipsAlerts?: boolean;
 }
 
 export async function doctorCommand(args: readonly string[]): Promise<number> {
@@ -47,7 +50,8 @@ export async function doctorCommand(args: readonly string[]): Promise<number> {
 }
 
 /** Runs and prints the checks. Returns 0 if none failed, 1 if one did, and 2 if they could not be run. */
-export async function runDoctor({ config, data, cluster, json = false, access }: DoctorOptions): Promise<number> {
+export async function runDoctor(options: DoctorOptions): Promise<number> {
+  const { config, data, cluster, json = false, access } = options;
   const paths = { config, data };
   const loaded = json ? loadConfigured(paths, 'directory') : null;
   if (loaded?.ok === false) {
@@ -67,20 +71,25 @@ export async function runDoctor({ config, data, cluster, json = false, access }:
     // Shell access uses another account, which keeps working as configured.
     access === undefined || one.ssh.access === 'shell' ? one : { ...one, ssh: { ...one.ssh, access } },
   );
-  const checks = (await collectChecks(opened.setup, selected)).map((check) => adaptToShell(check, config));
+  const checks = (await collectChecks(opened.setup, selected, options)).map((check) => adaptToShell(check, config));
   const hasFailed = hasFailure(checks);
   const next = text(DOCTOR_CARD.next(hasFailed), mono(formatCommand(hasFailed ? 'doctor' : 'status')));
   const output = json ? formatJson(checks) : formatText(doctorDetailMessage(checks, next), outputLayout());
   return (await writeStdout(output)) && !hasFailed ? 0 : 1;
 }
 
-async function collectChecks(setup: Setup, clusters: readonly ClusterConfig[]): Promise<readonly DoctorCheck[]> {
+async function collectChecks(
+  setup: Setup,
+  clusters: readonly ClusterConfig[],
+  { skipsAlerts = false }: DoctorOptions,
+): Promise<readonly DoctorCheck[]> {
   // The store identifies this installation's own locks, and has the last heartbeat. If it cannot be read, the database check says why.
   const store = await openStoreIfPresent(setup.dataDir);
   const query = await createQueryDeps(setup.config, (store.ok ? store.value : null) ?? EMPTY_STORE);
   const localChecks = async (): Promise<readonly DoctorCheck[]> => [
     ...(await runLocalChecksWithoutLock(setup)),
     ...(await checkChats({ ...setup.config, clusters }, query.deps)),
+    ...(skipsAlerts ? [] : await checkAlertsFromShell(query.deps.store, { ...setup.config, clusters })),
     ...(await checkHeartbeat(query.deps.store, {
       isConfigured: setup.config.heartbeatUrl !== null,
       now: query.deps.clock.nowMs(),

@@ -4,6 +4,7 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { parseDocument } from 'yaml';
 import { openStore } from '../../../src/adapters/sqlite/open-store.ts';
 import { runSimulator, type Simulator } from '../../../src/simulator/run.ts';
 import { DATA_SCHEMA } from '../../../src/json/data.ts';
@@ -32,15 +33,21 @@ function listFailures(stdout: string) {
 
 describe.skipIf(process.platform !== 'linux')('on a simulated cluster', () => {
   let simulator: Simulator;
+  /** The simulator's configuration with a channel and somebody to mention in it. */
+  let alerting: string;
   beforeAll(async () => {
     simulator = await runSimulator({ scenario: 'healthy', dir: join(folder.path, 'simulator'), idleMs: 0 });
+    const document = parseDocument(readFileSync(simulator.config, 'utf8'));
+    document.setIn(['clusters', 'rehearsal', 'channels'], { slack: 'C0123456789' });
+    document.setIn(['clusters', 'rehearsal', 'notify'], ['slack:U01ALICE']);
+    alerting = write('simulator/alerting.yaml', String(document));
   });
   afterAll(() => simulator.close());
 
   test('passes while another process holds the data directory, and ends with a shell command', async () => {
     const store = openStore({ dataDir: join(folder.path, 'held'), command: 'test', clock: { nowMs: () => 0 } }).value;
     onTestFinished(() => store.close());
-    const { code, stdout, stderr } = await doctor(simulator.config, 'held', 'rehearsal');
+    const { code, stdout, stderr } = await doctor(alerting, 'held', 'rehearsal');
     expect({ code, stderr }, stdout).toEqual({ code: 0, stderr: '' });
     expect(stdout).toMatch(/✓ {2}database/);
     expect(stdout.replaceAll(/\s+/g, ' ')).toMatch(
@@ -48,10 +55,15 @@ describe.skipIf(process.platform !== 'linux')('on a simulated cluster', () => {
     );
   });
 
+  test('fails if an alert would reach nobody', async () => {
+    const { code, stdout } = await doctor(simulator.config, 'new', '--json');
+    expect([code, listFailures(stdout)]).toMatchObject([1, [{ id: 'alerts', target: 'rehearsal' }]]);
+  });
+
   test('fails for a database that it cannot read, and still checks the members', async () => {
     mkdirSync(join(folder.path, 'corrupt'));
     write('corrupt/lockstep.db', 'not a database'.repeat(100));
-    const { code, stdout } = await doctor(simulator.config, 'corrupt', '--json');
+    const { code, stdout } = await doctor(alerting, 'corrupt', '--json');
     expect([code, listFailures(stdout)]).toMatchObject([1, [{ id: 'database' }]]);
     expect(JSON.parse(stdout).checks).toContainEqual(expect.objectContaining({ id: 'members', state: 'ok' }));
   });
@@ -82,7 +94,8 @@ describe.skipIf(findSshdSkipReason() !== null)('against a real sshd', () => {
       knownHosts: write(`${name}-hosts`, sshd.knownHostsText()),
     };
     const members = [{ name: 'm1', host: sshd.host, port: sshd.port }];
-    return write(`${name}.yaml`, JSON.stringify({ clusters: { prod: { members, ssh } } }));
+    const alerts = { channels: { slack: 'C0123456789' }, notify: ['slack:U01ALICE'] };
+    return write(`${name}.yaml`, JSON.stringify({ clusters: { prod: { members, ssh, ...alerts } } }));
   }
 
   test('shows that a second factor is required, and does not ask for the key to be added', async () => {

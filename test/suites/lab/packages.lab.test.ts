@@ -36,7 +36,7 @@ import {
   requireLastData,
   runConsole,
 } from '../../support/lab/console.ts';
-import { createWorkstation } from '../../support/lab/workstation.ts';
+import { createWorkstation, DOCTOR } from '../../support/lab/workstation.ts';
 
 const ALL = ['m1', 'm2', 'm3'];
 const AT_HOME = ['c1,RUNNING,m1', 'c2,RUNNING,m2', 'c3,RUNNING,m3'];
@@ -206,7 +206,7 @@ async function rebootOne(): Promise<void> {
 async function setUpAndRead(): Promise<void> {
   const workstation = await createWorkstation(lab);
   const init = 'lockstep init admin@m1 --name prod --access restricted --allow all --yes --accept-new-host-keys';
-  for (const command of [init, 'lockstep doctor', 'lockstep status']) {
+  for (const command of [init, DOCTOR, 'lockstep status']) {
     const { code, output } = await workstation.run(command);
     expect(code, output).toBe(0);
   }

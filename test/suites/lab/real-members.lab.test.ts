@@ -36,7 +36,7 @@ import {
   requireLastData,
   runConsole,
 } from '../../support/lab/console.ts';
-import { createWorkstation, listSetUpMembers } from '../../support/lab/workstation.ts';
+import { createWorkstation, DOCTOR, listSetUpMembers } from '../../support/lab/workstation.ts';
 
 const ALL = ['m1', 'm2', 'm3'];
 const COMMON = '/var/snap/lxd/common';
@@ -82,7 +82,7 @@ async function expectWorkloadsUntouched(members: readonly string[] = ALL): Promi
 test('init sets the members up for restricted access, and doctor and status find nothing wrong', async () => {
   const workstation = await createWorkstation(lab);
   const init = 'lockstep init admin@m1 --name prod --access restricted --allow all --yes --accept-new-host-keys';
-  for (const command of [init, 'lockstep doctor', 'lockstep status']) {
+  for (const command of [init, DOCTOR, 'lockstep status']) {
     const { code, output } = await workstation.run(command);
     expect(code, output).toBe(0);
   }

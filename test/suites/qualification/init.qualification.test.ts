@@ -11,6 +11,7 @@ import { type Lab, startLab } from '../../tools/lab/lab.ts';
 import { cleanUpTest } from '../../support/lab/cluster.ts';
 import {
   createWorkstation,
+  DOCTOR,
   listSetUpMembers,
   requireSudoPassword,
   type Workstation,
@@ -151,7 +152,7 @@ test("asks for the sudo password once, and a second administrator's setup keeps 
   expect(output).toContain('policy-kept');
   expect(await lab.must('m3', 'ls /tmp; cat /lab/state/sudo.log')).not.toContain('executed');
   expect(await lab.must('m3', 'cat /etc/lockstep/member.conf')).toContain('allow database');
-  await expectExit(0, workstation.run('lockstep doctor --config first/clusters.yaml'));
+  await expectExit(0, workstation.run(`${DOCTOR} --config first/clusters.yaml`));
 });
 
 test("gives the key to the service's user if root writes into the service's directory", async () => {
@@ -201,10 +202,7 @@ test('a service without an agent or aliases passes a jump host as docs/deploymen
   const addUser =
     "useradd --home-dir /tmp/jump --password '*' jump && mkdir -p /tmp/jump/.ssh && cat > /tmp/jump/.ssh/authorized_keys";
   await lab.exec('m3', ['sh', '-c', addUser], `${options} ${workstation.read('lxd.key.pub')}`);
-  await expectExit(
-    0,
-    workstation.run("rm -r ~/.ssh; sed -i 's/config: .*/jump: jump@m3/' clusters.yaml; lockstep doctor"),
-  );
+  await expectExit(0, workstation.run(`rm -r ~/.ssh; sed -i 's/config: .*/jump: jump@m3/' clusters.yaml; ${DOCTOR}`));
 });
 
 test('Ctrl-C at a prompt closes the connections and changes nothing', async () => {

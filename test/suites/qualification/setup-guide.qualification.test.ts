@@ -9,7 +9,7 @@ import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { requirePage } from '../docs/pages.ts';
 import { type Lab, startLab } from '../../tools/lab/lab.ts';
 import { cleanUpTest, listLockstepFiles, readImpact } from '../../support/lab/cluster.ts';
-import { createWorkstation, listSetUpMembers, type Workstation } from '../../support/lab/workstation.ts';
+import { createWorkstation, DOCTOR, listSetUpMembers, type Workstation } from '../../support/lab/workstation.ts';
 
 const MEMBERS = ['m1', 'm2', 'm3'];
 const SET_UP = [/members now\?/, 'yes'] as const;
@@ -78,7 +78,7 @@ test('one command leads from an empty directory to the status, and the other sec
   editConfig(workstation, (text) =>
     text.replace('access: read-only', 'access: restricted').replaceAll(/^ {4}# (?=roles:|watch:| {2})/gm, '    '),
   );
-  await succeed(workstation.run('lockstep doctor'));
+  await succeed(workstation.run(DOCTOR));
 
   workstation.trustMembers();
   await lab.must('m1', "sed -i 's/^VERSION=.*/VERSION=0.0.1/' /usr/local/bin/lockstep-member");
@@ -106,7 +106,7 @@ test('one command leads from an empty directory to the status, and the other sec
   expect((await lab.exec('m1', ['sh', '-c', execute], workstation.read('lockstep-member.sh'))).stdout).toMatch(
     /\nchanged\n$/,
   );
-  await succeed(workstation.run('lockstep doctor'));
+  await succeed(workstation.run(DOCTOR));
 });
 
 test('init finds the members while LXD is down, and a read-only key is enough for the diagnosis', async () => {
@@ -146,5 +146,5 @@ test('a cluster with shell access migrates to restricted access', async () => {
     text.replace('user: ops', 'user: lockstep-member').replace('sudo: true', 'access: restricted'),
   );
   for (const member of MEMBERS) await lab.must(member, `set -e\n${requireBlock('retire')}`);
-  await succeed(workstation.run('lockstep doctor && lockstep status'));
+  await succeed(workstation.run(`${DOCTOR} && lockstep status`));
 });

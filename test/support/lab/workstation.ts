@@ -38,6 +38,9 @@ const ENTER =
   'for file in passwd hosts nsswitch.conf; do mount --bind "$HOME/etc/$file" "/etc/$file" || exit; done; exec "$@"';
 
 /** Also creates the user `admin` on the members, with the workstation's key and sudo. `lab.reset` removes it. */
+/** `doctor` fails if an alert has no outlet. A lab has no chat, so metrics are its outlet, which opens no port here. */
+export const DOCTOR = 'LOCKSTEP_METRICS_PORT=9464 lockstep doctor';
+
 export async function createWorkstation(lab: Lab): Promise<Workstation> {
   const home = newDirectory();
   const [directory, sshDirectory] = [join(home, 'work'), join(home, '.ssh')];

@@ -31,7 +31,7 @@ export const CHECKS: readonly Check[] = [
   { name: 'log patterns', run: checkLogPatterns },
   { name: 'evacuation modes', run: checkEvacuationModes },
   { name: 'init', isPrerequisite: true, run: checkInit },
-  { name: 'doctor', run: (trial) => void runLockstep(trial, ['doctor']) },
+  { name: 'doctor', run: checkDoctor },
   { name: 'status', run: checkStatus },
   { name: 'lists', run: checkLists },
   { name: 'ok-to-stop', run: checkOkToStop },
@@ -56,6 +56,15 @@ function runLockstep({ directory }: Trial, args: readonly string[], { input = ''
 
 function readResult(trial: Trial, [command, ...args]: readonly string[], exitCodes = [0]) {
   return JSON.parse(runLockstep(trial, [command, CLUSTER, ...args, '--json'], { exitCodes })).results[0];
+}
+
+/** The trial has no chat, so its alerts reach nobody. */
+function checkDoctor(trial: Trial): void {
+  const { checks } = JSON.parse(runLockstep(trial, ['doctor', '--json'], { exitCodes: [1] }));
+  assert.deepEqual(
+    checks.filter(({ id, state }) => state === 'fail' && id !== 'alerts'),
+    [],
+  );
 }
 
 function checkLogPatterns(trial: Trial): void {
