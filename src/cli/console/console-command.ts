@@ -10,6 +10,7 @@ import { getOsUser } from '../../adapters/system/process-identity.ts';
 import { createTimers } from '../../adapters/system/timers.ts';
 import type { DoctorCheck } from '../../app/context/deps.ts';
 import { startWatch } from '../../app/watch/start-watch.ts';
+import { checkAlertsFromShell } from '../shared/alert-checks.ts';
 import { createLockstep, type Lockstep } from '../../bootstrap.ts';
 import { findLogin } from '../../config/login.ts';
 import { hasChat } from '../../config/tokens.ts';
@@ -170,7 +171,11 @@ export function openLockstep(
     chats: [chat],
     minEditMs: MIN_EDIT_MS,
     helpNotes: buildHelpNotes(setup),
-    localChecks: async (store) => [...(await runLocalChecks(setup, store)), ...(await checkTokens(setup, log))],
+    localChecks: async (store) => [
+      ...(await runLocalChecks(setup, store)),
+      ...(await checkTokens(setup, log)),
+      ...(setup.rehearsal === null ? await checkAlertsFromShell(store, config) : []),
+    ],
     failpoints,
   });
 }

@@ -167,7 +167,7 @@ async function checkSetup(session: Session, plan: Plan, failures: readonly Hint[
   const paths = chooseCheckPaths(options, target);
   const doctorCommand = formatCommandWithPaths(`doctor ${target.name}`, paths);
   dialog.print('', INIT_MESSAGES.running(doctorCommand));
-  const doctorCode = await runDoctor({ ...paths, cluster: target.name, access: target.access });
+  const doctorCode = await runDoctor({ ...paths, cluster: target.name, access: target.access, skipsAlerts: true });
   dialog.print('', INIT_MESSAGES.running(formatCommandWithPaths(`status ${target.name}`, paths)));
   await runStatus({ ...paths, config: formatPath(target.configPath), cluster: target.name });
   const notes = listNotes(plan);

@@ -22,6 +22,8 @@ import type { AppDeps, DoctorCheck } from '../../app/context/deps.ts';
 import type { ChatAdapter, ChatStartResult, ChatApi } from '../../app/inbound/chat-api.ts';
 import { cleanUpStagedFiles } from '../../app/staged-snaps/cleanup.ts';
 import { processPendingApprovals } from '../../app/run/pending-approvals.ts';
+import { saveServiceOutlets } from '../../app/watch/alert-outlets.ts';
+import { listAlertNotices } from '../../app/watch/alert-reach.ts';
 import { checkHeartbeat } from '../../app/watch/heartbeat-status.ts';
 import { sendHeartbeats } from '../../app/watch/heartbeat.ts';
 import { startWatch, type Watch } from '../../app/watch/start-watch.ts';
@@ -155,6 +157,7 @@ export async function startService(options: ServiceOptions): Promise<Result<Serv
     queueMissingCards(lockstep.deps).catch((cause: unknown) => log.error('failed to queue missing cards', {}, cause));
   };
   followChannels();
+  reportAlertReach(lockstep.deps, options).catch((cause: unknown) => log.error('failed to check alerts', {}, cause));
   const watch = startWatch(lockstep.deps);
   const heartbeats = startHeartbeats(config, lockstep.deps, { watch, chats, stopping: stopping.signal });
   const schedule = { timers, log, signal: stopping.signal };
@@ -189,6 +192,11 @@ export async function startService(options: ServiceOptions): Promise<Result<Serv
       return stopped;
     },
   });
+}
+
+async function reportAlertReach(deps: AppDeps, options: ServiceOptions): Promise<void> {
+  for (const notice of await listAlertNotices(deps)) options.print(notice);
+  await saveServiceOutlets(deps);
 }
 
 /** A test event that arrives also ends a failure that no later event has ended. */

@@ -140,7 +140,7 @@ export interface ClusterConfig {
   readonly roles: Roles;
   /** Whether the "*" principal includes users from other organizations in a shared channel. */
   readonly guests?: boolean;
-  /** Chat principals who are mentioned when an incident opens. */
+  /** Chat principals whom alerts and paused runs mention. If absent, the operators are mentioned. */
   readonly notify?: readonly string[];
   readonly approvals: ApprovalPolicy;
   readonly changeWindow: ChangeWindow | null;
@@ -153,6 +153,6 @@ export interface ClusterConfig {
   readonly people?: readonly (readonly string[])[];
   /** The members are the simulator's, so that one person may play several in the console. */
   readonly isSimulated?: true;
-  /** The monitoring interval, or null if monitoring is off. */
+  /** The monitoring interval, or null for the default. */
   readonly watchEveryMs: number | null;
 }

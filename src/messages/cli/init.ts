@@ -221,7 +221,7 @@ export const INIT_MESSAGES = {
 export const CONFIG_COMMENTS = {
   heading: 'Written by "lockstep init". docs/configuration.md describes every key.',
   watch: '"lockstep start" probes the cluster at this interval, and opens incidents.',
-  alerts: 'Alerts need a channel, or LOCKSTEP_WEBHOOK_URL. They mention the people in notify.',
+  alerts: 'Alerts need a channel, or LOCKSTEP_WEBHOOK_URL. They mention those in notify, or else the operators.',
   roles: (access: string): readonly string[] => [
     'Without roles, the channel has read access and no one can make changes. To allow recoveries and upgrades,',
     'name who requests and who approves them (console:NAME, slack:USER-ID or discord:USER-ID).',
