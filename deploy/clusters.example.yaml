@@ -30,7 +30,7 @@ clusters:
     channels:                           # optional: IDs of the channels where incidents and plans are posted
       slack: C0123456789
       discord: "112233445566778899"
-    notify: [slack:group:S01ONCALL]     # optional: who is @-mentioned when an incident opens
+    notify: [slack:group:S01ONCALL]     # whom alerts and paused runs @-mention; default: the operators
     # Without roles, the channel has read access and no one can make changes.
     # ID formats: slack:U…, slack:group:S…, discord:ID, discord:role:ID, console:LOGIN, "*", or a name from people
     roles:
@@ -58,4 +58,4 @@ clusters:
       returnTimeout: 20m                # how long a host may take to come back
       settleTime: 1m                    # the pause after each member
       evacuationTimeout: 1h             # how long one evacuation or restore may take
-    watch: {every: 60s}                 # optional: probe in the background
+    watch: {every: 60s}                 # default; the interval at which the service probes the cluster
