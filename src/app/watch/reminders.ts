@@ -6,6 +6,7 @@ import { listOpenProblems, selectProblems } from '../../domain/incident/incident
 import type { Incident } from '../../domain/incident/incident.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import { DAY_MS, HOUR_MS } from '../../domain/time/units.ts';
+import type { WatchEvent } from '../../domain/timeline/event-payloads.ts';
 import { buildOwnEntry, type NewTimelineEntry, type TimelineEntry } from '../../domain/timeline/timeline.ts';
 import { isPartOf } from '../../domain/watch/shared-outage.ts';
 import { formatAlertReminder, formatPauseReminder } from '../../messages/watch.ts';
@@ -45,7 +46,7 @@ interface WaitingIncident {
   readonly call: TimelineEntry;
 }
 
-/** In a shared outage, the first cluster that is waiting posts one reminder for all. */
+/** In a shared outage, the first cluster that is waiting posts one reminder for all. The webhook gets one per incident. */
 export async function remindOfAlert(deps: WatchDeps, cluster: ClusterConfig): Promise<void> {
   const { store, clock } = deps;
   const own = await findWaitingIncident(deps, cluster);
@@ -65,12 +66,25 @@ export async function remindOfAlert(deps: WatchDeps, cluster: ClusterConfig): Pr
   const { record, headline } = await loadRecord(store, cluster.name);
   const problems = selectProblems(await loadIncidentRecord(store, incident), record);
   const titles = [...(headline?.isApiDown === true ? [headline.text] : []), ...problems.map(({ title }) => title)];
-  const text = formatAlertReminder(incident, waiting, titles, Math.max(0, now - call.recordedAt));
-  await post(deps, cluster, {
-    ...buildOwnEntry(cluster.name, 'watch-said', now, text),
-    incident: incident.id,
-    says: [{ code: 'reminder', advises: `incident ack ${incident.id}` }],
-  });
+  const waitingMs = Math.max(0, now - call.recordedAt);
+  const text = formatAlertReminder(incident, waiting, titles, waitingMs);
+  const implied = waiting
+    .slice(1)
+    .map((other) => buildReminder(other, formatAlertReminder(other, [other], [], waitingMs), now, { isImplied: true }));
+  await post(deps, cluster, buildReminder(incident, text, now), implied);
+}
+
+function buildReminder(
+  { id, cluster }: Incident,
+  text: string,
+  now: number,
+  flags: Pick<WatchEvent, 'isImplied'> = {},
+): NewTimelineEntry {
+  return {
+    ...buildOwnEntry(cluster, 'watch-said', now, text),
+    incident: id,
+    says: [{ code: 'reminder', advises: `incident ack ${id}`, ...flags }],
+  };
 }
 
 /** Returns the cluster's incident if it needs reminders. */
@@ -96,7 +110,7 @@ async function listRemindersSince(
   const later = await Promise.all(
     group.map(({ name }) => store.listTimeline({ cluster: name, kind: 'watch-said', after: call.sequence })),
   );
-  const reminders = later.flat().filter(({ says }) => says?.[0]?.code === 'reminder');
+  const reminders = later.flat().filter(({ says }) => says?.[0]?.code === 'reminder' && says[0].isImplied !== true);
   return reminders.toSorted(bySequence);
 }
 
@@ -108,8 +122,14 @@ function isDue(start: TimelineEntry, sent: readonly TimelineEntry[], now: number
   return Math.abs(now - (sent.at(-1) ?? start).recordedAt) >= (INTERVALS_MS[sent.length] ?? DAY_MS);
 }
 
-async function post(deps: WatchDeps, cluster: ClusterConfig, reminder: NewTimelineEntry): Promise<void> {
-  for (const entry of await deps.store.appendTimeline([reminder], reminder.happenedAt))
-    await postEntry(deps, cluster, entry);
+/** The `implied` entries are recorded with the reminder, and get no message. */
+async function post(
+  deps: WatchDeps,
+  cluster: ClusterConfig,
+  reminder: NewTimelineEntry,
+  implied: readonly NewTimelineEntry[] = [],
+): Promise<void> {
+  const [entry] = await deps.store.appendTimeline([reminder, ...implied], reminder.happenedAt);
+  if (entry !== undefined) await postEntry(deps, cluster, entry);
   deps.outbox.kick();
 }

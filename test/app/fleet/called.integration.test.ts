@@ -83,6 +83,15 @@ test.for(['mute prod 6h', 'off prod'])('"watch %s" covers neither a pause nor it
   expect(listEvents(team, 'run.paused')).toHaveLength(3);
 });
 
+test('a shared outage has one reminder in the channel, and one for each incident at the webhook', async () => {
+  const team = await startTeam('ci', 'prod');
+  team.setLink('down');
+  await team.watch(5);
+  expect(listCalls(await team.watch(80))).toHaveLength(2);
+  const clusters = listEvents(team, 'incident.updated').map(({ cluster }) => cluster);
+  expect(clusters.toSorted()).toEqual(['ci', 'ci', 'prod', 'prod']);
+});
+
 describe('an incident with one stopped daemon', () => {
   /** LXD still records the instance as running, so it was not stopped on purpose. */
   function endProcess(instance: Instance): void {

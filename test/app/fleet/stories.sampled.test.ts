@@ -164,7 +164,10 @@ async function recordStory(seed: number, others: readonly string[]) {
     incidents.push((await team.listIncidents()).map(({ state, severity }) => `${severity} ${state}`));
   }
   // Whether a warning precedes an alert or follows it depends on the second in which the cluster is probed.
-  const events = team.events.filter(({ cluster, event }) => cluster === 'prod' && event !== 'warning');
+  // So does whether a reminder, which is due after 15 minutes, comes before the end of two steps.
+  const events = team.events.filter(
+    ({ cluster, event, text }) => cluster === 'prod' && event !== 'warning' && !text.includes('not been acknowledged'),
+  );
   return { steps, incidents, events: events.map(({ event, severity }) => [severity, event].join(' ')) };
 }
 
