@@ -224,7 +224,7 @@ export const CONFIG_COMMENTS = {
   alerts: 'Alerts need a channel, or LOCKSTEP_WEBHOOK_URL. They mention those in notify, or else the operators.',
   roles: (access: string): readonly string[] => [
     'Without roles, the channel has read access and no one can make changes. To allow recoveries and upgrades,',
-    'name who requests and who approves them (console:NAME, slack:USER-ID or discord:USER-ID).',
+    'name who requests and who approves them (console:LOGIN, slack:USER-ID or discord:USER-ID).',
     ...(access === 'read-only'
       ? ['Also run "lockstep init" again with --access restricted, and set "access: restricted" above.']
       : []),

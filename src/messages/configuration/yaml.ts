@@ -141,7 +141,7 @@ const EMPTY_KEY_HINTS: Readonly<Record<string, string>> = {
   slack: 'Add the channel ID, which starts with C, or remove the key.',
   discord: 'Add the numeric channel ID in quotes, or remove the key.',
   people:
-    'List the identities that belong to each person, or remove the key. Without it, a person with two identities can approve their own plan.',
+    'List the identities that belong to each person, or remove the key. Without it, approvals count only on the platform of the request.',
   viewers: "Use [] for no viewers, or remove the key to give the cluster's channel read access.",
   required: 'Set the number of approvals that a plan requires, or remove the key to require one.',
   console: 'Use true or false, or remove the key to allow approvals from the console.',

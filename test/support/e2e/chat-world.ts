@@ -5,6 +5,7 @@
 import { loadConfig } from '../../../src/config/load.ts';
 import { startService, type Service } from '../../../src/cli/service/service.ts';
 import type { ClusterConfig } from '../../../src/domain/observation/cluster-config.ts';
+import { DAY_MS } from '../../../src/domain/time/units.ts';
 import { startDiscordServer, type DiscordServer } from '../discord/server.ts';
 import { startSlackServer, type SlackServer } from '../slack/server.ts';
 import { createMemoryLog } from '../ssh/system.ts';
@@ -20,6 +21,9 @@ export const DISCORD = {
 
 /** Matches the headline of the run card or of the incident card after a successful recovery. */
 export const RECOVERY_HEADLINE = /: (?:recovered|incident mitigated after)/;
+
+/** The first probe comes at a random time within the interval. A test that needs monitoring sets its own. */
+export const NEVER_MS = 3650 * DAY_MS;
 
 export type Person = 'ada' | 'ben';
 export type Cleanup = (() => Promise<unknown>)[];
@@ -42,6 +46,7 @@ export function loadChatClusters(
   return loaded.value.clusters.map((cluster) => ({
     ...cluster,
     people: [identities('ada'), identities('ben')],
+    watchEveryMs: cluster.watchEveryMs ?? NEVER_MS,
     roles: { viewers: ['*'], operators: identities('ada'), approvers: [...identities('ada'), ...identities('ben')] },
     channels: {
       slack: platforms.slack ? SLACK.channel : null,

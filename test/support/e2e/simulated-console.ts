@@ -2,6 +2,10 @@
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished } from 'vitest';
+import { openStore } from '../../../src/adapters/sqlite/open-store.ts';
+import { createClock } from '../../../src/adapters/system/clock.ts';
+import { saveWatchSetting } from '../../../src/app/watch/watch-settings.ts';
+import { requireClusterName } from '../../../src/domain/common/ids.ts';
 import type { PackagingId } from '../../../src/domain/observation/observation.ts';
 import type { AccessMode } from '../../../src/domain/observation/cluster-config.ts';
 import { buildLayout } from '../../../src/simulator/host/layout.ts';
@@ -83,8 +87,16 @@ export function findLastData(lines: readonly Line[], kind: string) {
   return lines.findLast(({ data }) => data?.kind === kind)?.data;
 }
 
-/** Starts the service on the same data directory. It is killed when the test finishes. */
+/** Monitoring would begin at a random time in the test's first minute. */
+async function turnMonitoringOff(dataDir: string): Promise<void> {
+  const store = openStore({ dataDir, command: 'test', clock: createClock() }).value;
+  await saveWatchSetting(store, requireClusterName('rehearsal'), { on: false, mutedUntil: null, by: null });
+  await store.close();
+}
+
+/** Starts the service on the same data directory, without monitoring. It is killed when the test finishes. */
 export async function startService({ config, dataDir }: SimulatedConsole): Promise<RunningProcess> {
+  await turnMonitoringOff(dataDir);
   const service = launch(['start', '--config', config, '--data', dataDir], '');
   onTestFinished(async () => {
     service.child.kill('SIGKILL');

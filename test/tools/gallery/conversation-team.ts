@@ -3,7 +3,6 @@
  * buttons and type the commands that the test servers show them.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { DAY_MS } from '../../../src/domain/time/units.ts';
 import { getSeriesBuilds } from '../../../src/simulator/builds.ts';
 import { buildLayout } from '../../../src/simulator/host/layout.ts';
 import { writeFaults } from '../../../src/simulator/host/prepare.ts';
@@ -13,6 +12,7 @@ import {
   type Cleanup,
   DISCORD,
   loadChatClusters,
+  NEVER_MS,
   openDiscord,
   openService,
   openSlack,
@@ -198,7 +198,7 @@ export async function openTeam(cleanup: Cleanup) {
     /** Lets monitoring see the healthy cluster, and then plays a fault that takes full effect between two probes. */
     async breakCluster(fault: (actions: ScenarioActions) => void, hasTakenEffect: () => boolean): Promise<void> {
       await until('the first probe', async () => (await loadRecord(lockstep.store, cluster.name)).members);
-      setProbeInterval(365 * DAY_MS);
+      setProbeInterval(NEVER_MS);
       fault(actions);
       await until('the fault', hasTakenEffect);
       setProbeInterval(PROBE_INTERVAL_MS);

@@ -52,6 +52,8 @@ export interface StageOptions {
   readonly access?: AccessMode;
   readonly approvals?: Partial<ApprovalPolicy>;
   readonly checks?: readonly DoctorCheck[];
+  /** The cluster's channel. By default it has none. */
+  readonly channel?: string;
   readonly helpNotes?: readonly string[];
   /** The updates that the snap store offers, and the stager that downloads them. */
   readonly staging?: Pick<AppDeps, 'offers' | 'stager'>;
@@ -220,7 +222,7 @@ export function createStage(options: StageOptions): Stage {
   };
 }
 
-function buildCluster({ platform, members, access, approvals }: StageOptions): ClusterConfig {
+function buildCluster({ platform, members, access, approvals, channel }: StageOptions): ClusterConfig {
   const { ada, ben, cleo } = getPeople(platform);
   const toPrincipal = (person: Person): string => `${platform}:${person.id}`;
   return {
@@ -235,6 +237,7 @@ function buildCluster({ platform, members, access, approvals }: StageOptions): C
       approvals: { breakGlass: [toPrincipal(cleo)], ...approvals },
     }),
     description: 'Customer containers, racks A to C',
+    channels: { slack: null, discord: null, [platform]: channel ?? null },
   };
 }
 

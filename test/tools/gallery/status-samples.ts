@@ -223,7 +223,7 @@ async function doctor(
       ? { m2: { reach: refused }, m3: { facts: { clockOffsetMs: 9_400 } } }
       : ({} as Record<string, Omit<MemberSpec, 'name'>>);
   const observation = buildObservation({ members: threeMemberSpecs({ build: '5.21.2' }, overrides) });
-  const messages = await createStage({ platform, observation, checks }).say('ada', 'doctor');
+  const messages = await createStage({ platform, observation, checks, channel: 'C1' }).say('ada', 'doctor');
   const card = pickSample({ id, group: GROUP, title, views: ['doctorMessage'] }, messages);
   const [, detail] = messages;
   if (detail === undefined) return [card];
