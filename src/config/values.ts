@@ -99,7 +99,7 @@ const PRINCIPAL_PATTERNS: readonly RegExp[] = [
   /^console:[A-Za-z0-9_][A-Za-z0-9._@\\-]{0,63}$/,
 ];
 
-/** Parses a principal: `slack:U…`, `slack:group:S…`, `discord:ID`, `discord:role:ID`, `console:NAME` or `*`. */
+/** Parses a principal: `slack:U…`, `slack:group:S…`, `discord:ID`, `discord:role:ID`, `console:LOGIN` or `*`. */
 export function parsePrincipal(text: string): Result<string, Hint> {
   const name = text.replace(/\s*:\s*/g, ':');
   if (PRINCIPAL_PATTERNS.some((pattern) => pattern.test(name))) return ok(name);

@@ -71,7 +71,7 @@ describe('through the commands', () => {
     return {
       link: (people: string[][]) => void (clusters[0] = buildCluster({ ...options, people })),
       /** Returns what Lockstep answered, on one line. */
-      async type(user: string | Person, text: string): Promise<string> {
+      type: async (user: string | Person, text: string): Promise<string> => {
         const from = printed.length;
         const person = typeof user === 'string' ? aPerson(user) : user;
         const { signal: detached } = new AbortController();

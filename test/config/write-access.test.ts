@@ -9,7 +9,6 @@ import { goodYaml, load, requireConfig } from './support.ts';
 const EVERYBODY = { everybody: true, group: 'ops', people: [] };
 const OPS = { everybody: false, group: 'ops', people: ['bob', 'carol'] };
 const OWN = { everybody: false, group: 'alice', people: [] };
-const TOKENS = 'SLACK_BOT_TOKEN=xoxb-1234567890-abcdef\nSLACK_APP_TOKEN=xapp-1234567890-abcdef\n';
 
 function loadProblems(loaded: Parameters<typeof load>[0]): readonly string[] {
   const result = load(loaded);

@@ -22,7 +22,8 @@ export function checkAlertReach(
       const { on } = await findWatchSetting(store, cluster.name);
       if (on === false) return toCheck(cluster, 'warn', ALERT_REACH_TEXT.off(cluster.name));
       const gap = findGap(cluster, outlets);
-      if (gap === null) return { id: CHECK_ID, target: cluster.name, clusters: [cluster.name], state: 'ok', next: null };
+      if (gap === null)
+        return { id: CHECK_ID, target: cluster.name, clusters: [cluster.name], state: 'ok', next: null };
       // Lockstep cannot tell whether anything scrapes its metrics.
       if (outlets.hasMetrics) return toCheck(cluster, 'warn', ALERT_REACH_TEXT.onlyMetrics());
       return toCheck(cluster, 'fail', gap);

@@ -61,7 +61,7 @@ export const CONFIG_VALUE_ERRORS = {
   }),
   principal: (text: string): Hint => ({
     text: `${quoteForError(text)} is not a valid user, group or role.`,
-    next: 'Use slack:U…, slack:group:S…, discord:ID, discord:role:ID, console:NAME or "*" (IDs, not display names), or a name from people.',
+    next: 'Use slack:U…, slack:group:S…, discord:ID, discord:role:ID, console:LOGIN or "*" (IDs, not display names), or a name from people.',
   }),
   unknownPerson: (text: string, nearest: string): Hint => ({
     text: `${quoteForError(text)} is not a valid user, group or role.`,
@@ -73,7 +73,7 @@ export const CONFIG_VALUE_ERRORS = {
   }),
   onePerson: (text: string): Hint => ({
     text: `${quoteForError(text)} does not identify a single user.`,
-    next: 'Use slack:U…, discord:ID or console:NAME.',
+    next: 'Use slack:U…, discord:ID or console:LOGIN.',
   }),
   slackChannel: (text: string): Hint => ({
     text: `${quoteForError(text)} is not a valid Slack channel ID.`,
