@@ -11,7 +11,7 @@ test('the example clusters.yaml is valid and uses every section', () => {
   expect(config.clusters).toEqual([
     {
       name: 'prod',
-      people: [['slack:U01ALICE', 'console:alice']],
+      people: [['slack:U01ALICE', 'discord:2233', 'console:alice']],
       description: 'Rack A',
       members: [
         { name: 'm1', host: '10.0.0.1', port: 22 },

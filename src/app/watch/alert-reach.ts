@@ -11,23 +11,25 @@ import { type AlertOutlets, getServiceOutlets } from './alert-outlets.ts';
 import type { WatchDeps } from './watch-deps.ts';
 import { DEFAULT_PERIOD_MS, findWatchSetting } from './watch-settings.ts';
 
-/** Returns one check for each cluster. Whether an outlet works is the subject of its own check. */
+/** Returns one check for each real cluster. Whether an outlet works is the subject of its own check. */
 export function checkAlertReach(
   store: Pick<Store, 'getMeta'>,
   clusters: readonly ClusterConfig[],
   outlets: AlertOutlets,
 ): Promise<readonly DoctorCheck[]> {
   return Promise.all(
-    clusters.map(async (cluster): Promise<DoctorCheck> => {
-      const { on } = await findWatchSetting(store, cluster.name);
-      if (on === false) return toCheck(cluster, 'warn', ALERT_REACH_TEXT.off(cluster.name));
-      const gap = findGap(cluster, outlets);
-      if (gap === null)
-        return { id: CHECK_ID, target: cluster.name, clusters: [cluster.name], state: 'ok', next: null };
-      // Lockstep cannot tell whether anything scrapes its metrics.
-      if (outlets.hasMetrics) return toCheck(cluster, 'warn', ALERT_REACH_TEXT.onlyMetrics());
-      return toCheck(cluster, 'fail', gap);
-    }),
+    clusters
+      .filter(({ isSimulated }) => isSimulated !== true)
+      .map(async (cluster): Promise<DoctorCheck> => {
+        const { on } = await findWatchSetting(store, cluster.name);
+        if (on === false) return toCheck(cluster, 'warn', ALERT_REACH_TEXT.off(cluster.name));
+        const gap = findGap(cluster, outlets);
+        if (gap === null)
+          return { id: CHECK_ID, target: cluster.name, clusters: [cluster.name], state: 'ok', next: null };
+        // Lockstep cannot tell whether anything scrapes its metrics.
+        if (outlets.hasMetrics) return toCheck(cluster, 'warn', ALERT_REACH_TEXT.onlyMetrics());
+        return toCheck(cluster, 'fail', gap);
+      }),
   );
 }
 

@@ -174,7 +174,7 @@ export function openLockstep(
     localChecks: async (store) => [
       ...(await runLocalChecks(setup, store)),
       ...(await checkTokens(setup, log)),
-      ...(setup.rehearsal === null ? await checkAlertsFromShell(store, config) : []),
+      ...(await checkAlertsFromShell(store, config)),
     ],
     failpoints,
   });

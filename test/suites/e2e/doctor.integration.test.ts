@@ -33,14 +33,14 @@ function listFailures(stdout: string) {
 
 describe.skipIf(process.platform !== 'linux')('on a simulated cluster', () => {
   let simulator: Simulator;
-  /** The simulator's configuration with a channel and somebody to mention in it. */
+  /** A real cluster's configuration for the simulator's members, with a channel and somebody to mention in it. */
   let alerting: string;
   beforeAll(async () => {
     simulator = await runSimulator({ scenario: 'healthy', dir: join(folder.path, 'simulator'), idleMs: 0 });
     const document = parseDocument(readFileSync(simulator.config, 'utf8'));
     document.setIn(['clusters', 'rehearsal', 'channels'], { slack: 'C0123456789' });
     document.setIn(['clusters', 'rehearsal', 'notify'], ['slack:U01ALICE']);
-    alerting = write('simulator/alerting.yaml', String(document));
+    alerting = write('alerting.yaml', String(document));
   });
   afterAll(() => simulator.close());
 
@@ -55,8 +55,13 @@ describe.skipIf(process.platform !== 'linux')('on a simulated cluster', () => {
     );
   });
 
-  test('fails if an alert would reach nobody', async () => {
-    const { code, stdout } = await doctor(simulator.config, 'new', '--json');
+  test('fails if an alert would reach nobody, except in the trial', async () => {
+    expect((await doctor(simulator.config, 'new')).code).toBe(0);
+    const { code, stdout } = await doctor(
+      write('silent.yaml', readFileSync(simulator.config, 'utf8')),
+      'new',
+      '--json',
+    );
     expect([code, listFailures(stdout)]).toMatchObject([1, [{ id: 'alerts', target: 'rehearsal' }]]);
   });
 

@@ -83,7 +83,7 @@ describe.skipIf(process.platform !== 'linux')('commands at the shell', () => {
     expect(aborted.code).toBe(0);
 
     const [name, ...args] = findSuggested(aborted.stdout, 'restore\\S*');
-    const orphaned = await request(`${name} ${args.slice(0, 2).join(' ')}`);
+    const orphaned = await request(`${name} ${args.slice(0, 3).join(' ').replace(/\.$/, '')}`);
     service.child.kill('SIGKILL');
     expect(await orphaned.ended).toMatchObject({
       code: 3,

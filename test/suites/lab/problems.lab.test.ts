@@ -85,6 +85,16 @@ describe.for(['snap', 'incus'] as const)('%s', (packaging) => {
     await operator.awaitIncidents('resolved');
   });
 
+  if (packaging === 'snap') {
+    test("the incident is major if snap stop has shut down a member's instances", async () => {
+      await lab.must('m3', 'snap stop lxd');
+      expect(await lab.instances('m3')).toEqual([]);
+      await operator.awaitIncidents('open');
+      const list = async () => (await operator.ask('incident list', 'incidents')).data.incidents;
+      await expect.poll(list, { timeout: 60_000, interval: 2000 }).toMatchObject([{ severity: 'major' }]);
+    });
+  }
+
   if (packaging === 'incus') {
     test("a quorum that is lost while Lockstep's link is cut opens an incident of its own", async () => {
       const setLink = (verb: string) =>
