@@ -26,6 +26,11 @@ test.each([
     'config="map[cloud-init.user-data:#cloud-config\\nchpasswd: hunter2]" project=shop',
     'config="map[cloud-init.user-data:[redacted]" project=shop',
   ],
+  ['BMC password is Hunter2abc (user admin)', 'BMC password is [redacted] (user admin)'],
+  ['the password for m1 is now Hunter2abc', 'the password for m1 is now [redacted]'],
+  ['ipmitool -U admin -P hunter2 power on', 'ipmitool -U admin -P [redacted] power on'],
+  ['user admin, pw Hunter2abc', 'user admin, pw [redacted]'],
+  ['sudo: a password is required on 10.0.0.1', 'sudo: a password is required on 10.0.0.1'],
   ['password: hunter2', 'password: [redacted]'],
   ['secret="cut in the mid', 'secret=[redacted]'],
 ])('redacts %s', (text, expected) => {

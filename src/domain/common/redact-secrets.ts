@@ -36,6 +36,12 @@ const PATTERNS: readonly RegExp[] = [
   /(\btoken: )(?=[a-z]{0,200}[^a-z\s"'\\.,:;])(?![A-Z][a-z]{0,20}\b[ :])[^\s"'&\\]+/g,
   new RegExp(String.raw`(${SECRET_KEY}(?:=|\\?": ?))${VALUE}`, 'gi'),
   new RegExp(String.raw`((?:\b(?:password|secret): |--(?:${SECRET_WORD}) |--key[ =]))${VALUE}`, 'gi'),
+  new RegExp(String.raw`(\bipmitool\b.{0,200}? -P ?)${VALUE}`, 'g'),
+  // A sentence that a person has typed. The digit tells the password from a word, as in "a password is required".
+  new RegExp(
+    String.raw`(\b(?:passw(?:or)?d|passphrase|pw)(?: (?:for|of|on) \S{1,80})?(?: (?:is|was|to)(?: now)?)?:? )(?=\S{0,200}\d)(?=\S{6})${VALUE}`,
+    'gi',
+  ),
 ];
 
 export function redactSecrets(text: string): string {
