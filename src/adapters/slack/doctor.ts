@@ -16,7 +16,7 @@ export interface CheckOptions {
   readonly api: Pick<SlackApi, 'call' | 'clockOffsetMs'>;
   readonly clusters: readonly ClusterConfig[];
   readonly connection: Pick<Connection, 'openSocket' | 'isUp' | 'failureReason' | 'otherConnections'>;
-  /** IDs of the user groups that the configured roles refer to. */
+  /** IDs of the user groups that the configured roles and `notify` refer to. */
   readonly groups: readonly string[];
 }
 

@@ -102,7 +102,10 @@ export function createSlackChat(options: SlackChatOptions): ChatAdapter {
         () => true,
         () => false,
       ),
-    check: () => checkSlack({ api, clusters, connection, groups: listConfiguredGroups() }),
+    check: () => {
+      const notified = extractGroupIds(clusters.flatMap(({ notify = [] }) => notify));
+      return checkSlack({ api, clusters, connection, groups: [...new Set([...listConfiguredGroups(), ...notified])] });
+    },
   };
 }
 

@@ -14,6 +14,7 @@ import {
   formatReloaded,
 } from '../../messages/cli/service.ts';
 import { expandBundledPaths } from '../shared/installation.ts';
+import { listIdentityWarnings } from './identity-warnings.ts';
 
 export interface ReloadInput {
   /** Reads the configuration again from its original location. */
@@ -40,7 +41,10 @@ export async function reload({ read, config, clusters, store }: ReloadInput): Pr
   if (problems.length > 0) return rejectReload(problems);
   clusters.splice(0, clusters.length, ...next.clusters);
   const needsRestart = RESTART_ONLY_SETTINGS.filter((key) => JSON.stringify(next[key]) !== JSON.stringify(config[key]));
-  const lines = [...formatProblemLines(next.warnings), ...formatReloaded([...names], needsRestart)];
+  const lines = [
+    ...formatProblemLines([...next.warnings, ...listIdentityWarnings(next)]),
+    ...formatReloaded([...names], needsRestart),
+  ];
   return { ok: true, config: next, lines };
 }
 

@@ -157,7 +157,10 @@ export async function startService(options: ServiceOptions): Promise<Result<Serv
     queueMissingCards(lockstep.deps).catch((cause: unknown) => log.error('failed to queue missing cards', {}, cause));
   };
   followChannels();
-  reportAlertReach(lockstep.deps, options).catch((cause: unknown) => log.error('failed to check alerts', {}, cause));
+  const checkAlerts = (): void => {
+    reportAlertReach(lockstep.deps, options).catch((cause: unknown) => log.error('failed to check alerts', {}, cause));
+  };
+  checkAlerts();
   const watch = startWatch(lockstep.deps);
   const heartbeats = startHeartbeats(config, lockstep.deps, { watch, chats, stopping: stopping.signal });
   const schedule = { timers, log, signal: stopping.signal };
@@ -178,6 +181,7 @@ export async function startService(options: ServiceOptions): Promise<Result<Serv
     reconfigured() {
       watch.reconfigured();
       followChannels();
+      checkAlerts();
     },
     crashed: (error) => chats.some((chat) => chat.crashed?.(error) === true),
     stop() {

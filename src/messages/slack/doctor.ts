@@ -15,7 +15,8 @@ export function formatAddScopeHint(scope: string, without: string | null, isLast
 }
 
 export const SLACK_DOCTOR = {
-  emptyGroup: () => 'The user group is empty, so its roles apply to no one. Add users to the group in Slack.',
+  emptyGroup: () =>
+    'The user group is empty, so its roles and mentions apply to no one. Add users to the group in Slack.',
   groupUnreadable: (reason: string) => `${reason} Until this is fixed, the roles of this group apply to no one.`,
   scopesUnknown: () =>
     'Slack did not report the scopes of the token. Compare "OAuth & Permissions" with deploy/slack-manifest.yaml.',

@@ -93,6 +93,12 @@ test.each([
   });
 });
 
+test('fails for an empty group that only notify names, because an alert would mention no one', async () => {
+  const clusters = [{ ...PROD, notify: ['slack:group:S2'] }];
+  const results = await runChecks({ clusters }, (server) => server.addGroup('S2', 'night', []));
+  expect(results.filter(({ state }) => state !== 'ok')).toMatchObject([{ id: 'slack-group', target: 'S2' }]);
+});
+
 test.each([
   ['socket', 0, 'ok'],
   ['socket', 6 * 60_000, 'warn'],
