@@ -1,6 +1,6 @@
 /** Messages about accounts that Lockstep cannot tell apart, and about the lines under `people` that would help. */
 import { declaresDead } from '../domain/common/operation-names.ts';
-import { getPlatform, type Platform } from '../domain/common/person.ts';
+import type { Platform } from '../domain/common/person.ts';
 import { lxdCommand, richText, type RichText } from '../domain/common/rich-text.ts';
 import type { Plan } from '../domain/plan/plan.ts';
 import type { AccessDenialParams, MissingLink } from '../domain/timeline/access-params.ts';
@@ -19,17 +19,16 @@ function formatPeopleLine(accounts: readonly string[]): string {
 }
 
 /** Returns the line for the person, with a placeholder for each account that only they know. */
-function formatCompletedLine({ accounts, platforms }: MissingLink): string {
-  const missing = platforms.filter((platform) => !accounts.map(getPlatform).includes(platform));
-  return formatPeopleLine([...accounts, ...missing.map((platform) => PLACEHOLDERS[platform])]);
+function formatCompletedLine({ accounts, unknown }: MissingLink): string {
+  return formatPeopleLine([...accounts, ...unknown.map((platform) => PLACEHOLDERS[platform])]);
 }
 
 /** The note on a plan that some of its approvers cannot approve yet. */
 export function formatMissingLinkNote(link: MissingLink): string {
   const places = listAll(link.platforms.map((platform) => PLACES[platform]));
   return link.isShared
-    ? `Approvals from ${places} count only once people in clusters.yaml says who uses the shared account: ${formatCompletedLine(link)}. A request under your own login needs no such line.`
-    : `Approvals from ${places} count only once people in clusters.yaml has the requester's accounts: ${formatCompletedLine(link)}.`;
+    ? `Everyone with sudo can act as the requester, so request the run under your own login. For a script's runs, people in clusters.yaml needs ${formatPeopleLine(link.accounts)} and a line for each approver.`
+    : `Approvals from ${places} count only once people in clusters.yaml has the accounts that only the requester uses: ${formatCompletedLine(link)}.`;
 }
 
 export function formatUnlinkedApproval({
@@ -38,15 +37,14 @@ export function formatUnlinkedApproval({
   link,
 }: Extract<AccessDenialParams, { readonly of: 'unlinked' }>): string {
   const who = other === 'requester' ? 'the requester' : 'an earlier approver';
-  const completed = formatCompletedLine(link);
-  const separate = formatPeopleLine(link.accounts);
+  const problem = `Lockstep cannot tell you (${account}) from ${who} (${link.accounts.join(', ')})`;
+  const twoLines = `${formatPeopleLine(link.accounts)} for them and ${formatPeopleLine([account])} for yourself`;
+  const reload = 'run "lockstep config reload"';
+  if (link.isShared)
+    return `${problem}, because everyone with sudo can use that account. If only a script uses it, add ${twoLines} under people in clusters.yaml, and ${reload}.`;
   return joinSentences(
-    `Lockstep cannot tell you (${account}) from ${who} (${link.accounts.join(', ')}).`,
-    link.isShared ? 'Everyone with sudo can use that account.' : null,
-    `Add that person's accounts under people in clusters.yaml, as ${completed}, and run "lockstep config reload".`,
-    completed === separate
-      ? null
-      : `If they have no such account, add ${separate} for them and ${formatPeopleLine([account])} for yourself.`,
+    `${problem}. Add the accounts that only that person uses under people in clusters.yaml, as ${formatCompletedLine(link)}, and ${reload}.`,
+    link.unknown.length === 0 ? null : `If they have no such account, add ${twoLines}.`,
   );
 }
 
@@ -56,7 +54,7 @@ export function formatSharedAccountApproval(account: string): string {
 
 /** The way out that needs no change to the configuration, and so also works while the chat is down. */
 export function formatRequestHereHint(run: string, request: string): RichText {
-  return richText`Or cancel this run with ${lxdCommand(`abort ${run}`)}, have another person request it here with ${lxdCommand(request)}, and approve that.`;
+  return richText`To go on without changing that file, cancel this run with ${lxdCommand(`abort ${run}`)}, have another person request it here with ${lxdCommand(request)}, and approve that.`;
 }
 
 /** `allowRequester` does not apply to a plan that gives members up as dead. */

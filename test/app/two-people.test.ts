@@ -34,7 +34,6 @@ function buildCluster({ approvals, people }: ClusterOptions) {
 }
 
 test('for every link and every three accounts, each approval that counts is by a further person', () => {
-  const actors = listActors('ada', 'ben');
   const plan = { strategy: 'patch-in-place' } as never;
   const toApproval = ({ account }: { account: string }) => ({
     record: { by: account, describedAs: account, at: 0, decision: 'approve', reason: null } as const,
@@ -42,9 +41,13 @@ test('for every link and every three accounts, each approval that counts is by a
   });
   const wrong: string[] = [];
   let accepted = 0;
-  for (const ada of listSubsets(ACCOUNTS.ada))
+  for (const ada of listSubsets([...ACCOUNTS.ada, ROOT]))
     for (const ben of listSubsets(ACCOUNTS.ben)) {
       const cluster = buildCluster({ people: toPeople(ada, ben) });
+      // Listing root under Ada says that Ben does not use it.
+      const actors = listActors('ada', 'ben').filter(
+        ({ human, account }) => human === 'ada' || account !== ROOT || !ada.includes(ROOT),
+      );
       for (const requester of actors)
         for (const approvers of actors.flatMap((first) => actors.map((second) => [first, second]))) {
           const run = { plan, requestedBy: requester.account };
@@ -107,8 +110,8 @@ describe('through the commands', () => {
           return;
         }
         if (way === 'link') {
-          expect(answer).toMatch(new RegExp(`under people in clusters.yaml, as "NAME: \\[[^\\]]*${requester.account}`));
-          link(toPeople([...new Set([...ACCOUNTS.ada, requester.account])], ben));
+          expect(answer).toMatch(new RegExp(`"NAME: \\[[^\\]]*${requester.account}`));
+          link(requester.account === ROOT ? [[ROOT], [approver.account]] : toPeople(ACCOUNTS.ada, ben));
         } else {
           expect(answer).toMatch(new RegExp(`abort ${run}.*recover prod`));
           await type(approver.account, `abort ${run}`);
@@ -125,6 +128,7 @@ describe('through the commands', () => {
   test('the plan names the missing line before anyone tries, and only while it is missing', async () => {
     const { type, link } = open();
     const plan = await type('slack:UADA', 'recover prod');
+    expect(plan).not.toContain('console:ben');
     expect(plan).toContain('Approvals from the shell and Discord count only once people');
     expect(plan).toContain('"NAME: [slack:UADA, console:LOGIN, discord:USER_ID]"');
     await type('slack:UADA', 'abort');

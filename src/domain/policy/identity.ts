@@ -36,9 +36,12 @@ export function lacksLink(cluster: ClusterConfig, first: string, second: string)
 }
 
 /** Whether the account says nothing about who uses it. Listing it under `people` gives it an owner. */
-export function isSharedAccount(cluster: ClusterConfig, account: string): boolean {
-  if (cluster.isSimulated === true) return false;
-  return SHARED_ACCOUNTS.includes(account) && findLinkedAccounts(cluster, account) === undefined;
+export function isUnownedAccount(cluster: ClusterConfig, account: string): boolean {
+  return isShared(cluster, account) && findLinkedAccounts(cluster, account) === undefined;
+}
+
+function isShared(cluster: ClusterConfig, account: string): boolean {
+  return cluster.isSimulated !== true && SHARED_ACCOUNTS.includes(account);
 }
 
 /**
@@ -58,22 +61,24 @@ export function findMissingLink(
   );
   if (platforms.length === 0) return null;
   const accounts = findLinkedAccounts(cluster, account) ?? [account];
-  return { accounts, platforms, isShared: isSharedAccount(cluster, account) };
+  const known = listKnownPlatforms(cluster, account);
+  const unknown = platforms.filter((platform) => !known.includes(platform));
+  return { accounts, platforms, unknown, isShared: known.length === 0 };
 }
 
 function findLinkedAccounts(cluster: ClusterConfig, account: string): readonly string[] | undefined {
   return cluster.people?.find((linked) => linked.includes(account));
 }
 
-/** Lists the platforms on which the account of this account's owner is known. */
+/** Lists the platforms on which the owner's personal account is known. The owner of root can also have a login. */
 function listKnownPlatforms(cluster: ClusterConfig, account: string): readonly (Platform | undefined)[] {
-  if (isSharedAccount(cluster, account)) return [];
-  return (findLinkedAccounts(cluster, account) ?? [account]).map(getPlatform);
+  const accounts = findLinkedAccounts(cluster, account) ?? [account];
+  return accounts.filter((each) => !isShared(cluster, each)).map(getPlatform);
 }
 
 /** The wildcard, a group and a shared account each stand for users who are not listed under `people`. */
 function listPossibleAccounts(cluster: ClusterConfig, principal: string): readonly string[] {
-  if (isSharedAccount(cluster, principal)) return ['console:*'];
+  if (isUnownedAccount(cluster, principal)) return ['console:*'];
   if (principal !== '*') return [principal];
   const used = PLATFORMS.filter((platform) => platform === 'console' || cluster.channels[platform] !== null);
   return used.map((platform) => `${platform}:*`);

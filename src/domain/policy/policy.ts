@@ -14,7 +14,7 @@ import type { ClusterConfig } from '../observation/cluster-config.ts';
 import { listDeadMembers, requiresBreakGlass, type Plan } from '../plan/plan.ts';
 import type { ApprovalRecord, Run } from '../run/run.ts';
 import { findNextOpening, isWithinWindow } from './change-window.ts';
-import { findMissingLink, getCanonicalPrincipal, isSamePerson, isSharedAccount, lacksLink } from './identity.ts';
+import { findMissingLink, getCanonicalPrincipal, isSamePerson, isUnownedAccount, lacksLink } from './identity.ts';
 import { declaresDead } from '../common/operation-names.ts';
 import { isRecovery } from '../common/strategy-names.ts';
 
@@ -177,7 +177,7 @@ export function requireLink(
 ): AuthorizationResult {
   const account = toPrincipal(person);
   if (!lacksLink(cluster, principal, account)) return ALLOWED;
-  const link = isSharedAccount(cluster, account) ? null : findMissingLink(cluster, principal, [account]);
+  const link = isUnownedAccount(cluster, account) ? null : findMissingLink(cluster, principal, [account]);
   return deny(
     'accounts-unlinked',
     link === null ? { of: 'shared-account', account } : { of: 'unlinked', other, account, link },
@@ -282,7 +282,11 @@ export function listRemainingApprovers(
   const accounts = approvers.filter(
     (one) => !excluded.includes(identify(one)) && (cluster.approvals.console || !one.startsWith('console:')),
   );
-  return listOnePerPerson(cluster, accounts, platform);
+  const counting = accounts.filter(
+    (one) => allowRequester || findMissingLink(cluster, run.requestedBy, [one]) === null,
+  );
+  // If none would count, the card says what they all lack.
+  return listOnePerPerson(cluster, counting.length > 0 ? counting : accounts, platform);
 }
 
 /** The accounts on `platform` come first. */

@@ -10,6 +10,8 @@ export interface MissingLink {
   readonly accounts: readonly string[];
   /** The platforms whose users could be that person. */
   readonly platforms: readonly Platform[];
+  /** Those of `platforms` on which the person's own account is unknown. */
+  readonly unknown: readonly Platform[];
   /** The only known account is one such as root, which several people can use. */
   readonly isShared: boolean;
 }
