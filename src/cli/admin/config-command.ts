@@ -9,6 +9,7 @@ import type { ConfigValidation } from '../../json/documents.ts';
 import { ARGUMENT_ERRORS } from '../../messages/cli/arguments.ts';
 import { formatShellUsage } from '../../messages/cli/manual.ts';
 import { formatConfigErrorCount, formatConfigValid } from '../../messages/cli/query.ts';
+import { listIdentityWarnings } from '../shared/identity-warnings.ts';
 import { expandBundledPaths } from '../shared/installation.ts';
 import { parseOptions } from '../shared/options.ts';
 import { loadConfigured } from '../shared/setup.ts';
@@ -44,10 +45,8 @@ function parsePath(args: readonly string[]): Result<string | undefined, Problem>
 
 function validate(path: string | undefined): ConfigValidation {
   const loaded = loadConfigured({ config: path }, 'config');
-  const problems = (loaded.ok ? loaded.value.warnings : loaded.error).map((problem) => ({
-    ...problem,
-    next: expandBundledPaths(problem.next),
-  }));
+  const found = loaded.ok ? [...loaded.value.warnings, ...listIdentityWarnings(loaded.value)] : loaded.error;
+  const problems = found.map((problem) => ({ ...problem, next: expandBundledPaths(problem.next) }));
   if (!loaded.ok) {
     const errors = problems.filter(({ severity }) => severity === 'error').length;
     return { valid: false, summary: formatConfigErrorCount(errors), clusters: [], problems };

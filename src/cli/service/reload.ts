@@ -14,7 +14,7 @@ import {
   formatReloaded,
 } from '../../messages/cli/service.ts';
 import { expandBundledPaths } from '../shared/installation.ts';
-import { listIdentityWarnings } from './identity-warnings.ts';
+import { listIdentityWarnings } from '../shared/identity-warnings.ts';
 
 export interface ReloadInput {
   /** Reads the configuration again from its original location. */

@@ -28,7 +28,7 @@ import { startService, type Service, type ServiceOptions } from './service.ts';
 import { formatCommandWithPaths } from '../shared/shell-hints.ts';
 import { createShutdownSignal } from '../shared/signals.ts';
 import { installUncaughtErrorHandlers } from './uncaught-errors.ts';
-import { listIdentityWarnings } from './identity-warnings.ts';
+import { listIdentityWarnings } from '../shared/identity-warnings.ts';
 import { createSystemdStatus, type SystemdStatus } from './systemd-status.ts';
 
 const USAGE = formatShellUsage('start');

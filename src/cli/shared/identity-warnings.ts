@@ -1,4 +1,4 @@
-/** Finds the roles that cannot be used as they are written, for the service to report at its start. */
+/** Finds the roles that cannot be used as they are written, for the service's start, a reload and the checks. */
 import { isKnownLogin } from '../../config/login.ts';
 import type { Config } from '../../config/load.ts';
 import type { ConfigProblem } from '../../config/problem.ts';

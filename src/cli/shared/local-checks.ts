@@ -9,6 +9,7 @@ import type { Problem } from '../../domain/common/problem.ts';
 import { DOCTOR_CARD } from '../../messages/cards/answers.ts';
 import { STORAGE_ERRORS } from '../../messages/storage.ts';
 import { formatCorruptTimelineHint, formatLowDiskSpaceHint } from '../../messages/answers/doctor.ts';
+import { listIdentityWarnings } from './identity-warnings.ts';
 import type { Setup } from './setup.ts';
 import { richTextToString } from '../../domain/common/rich-text.ts';
 
@@ -52,11 +53,15 @@ async function checkDataDirectory(dataDir: string): Promise<DoctorCheck> {
 
 function configChecks({ config }: Setup): readonly DoctorCheck[] {
   const target = config.clustersPath ?? 'environment';
-  if (config.warnings.length === 0) return [{ id: 'config', target, state: 'ok', next: null }];
-  return config.warnings.flatMap((warning) => {
-    const clusters = config.clusters.map(({ name }) => name).filter((name) => isAboutCluster(warning, name));
-    return toConfigChecks([warning]).map((check) => ({ ...check, target, clusters }));
-  });
+  const names = config.clusters.map(({ name }) => name);
+  const checks = [
+    ...config.warnings.flatMap((warning) => {
+      const clusters = names.filter((name) => isAboutCluster(warning, name));
+      return toConfigChecks([warning]).map((check) => ({ ...check, target, clusters }));
+    }),
+    ...toConfigChecks(listIdentityWarnings(config)).map((check) => ({ ...check, target, clusters: names })),
+  ];
+  return checks.length === 0 ? [{ id: 'config', target, state: 'ok', next: null }] : checks;
 }
 
 function isAboutCluster({ where }: ConfigProblem, cluster: string): boolean {

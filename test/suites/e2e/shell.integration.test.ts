@@ -27,14 +27,19 @@ describe.skipIf(process.platform !== 'linux')('commands at the shell', () => {
     expect(data.find((one) => one?.kind === 'refusal')).toMatchObject({ reasons: [{ code: 'own-approval' }] });
   });
 
-  test('a script that approves with --as is refused, and the service has said why at its start', async () => {
+  test('a script that approves with --as is refused, and the service and the checks say why', async () => {
     const cluster = await openAsRealCluster();
     const service = await startService(cluster);
     expect((await run(['unhold', 'rehearsal', '--data', cluster.dataDir, '--as', 'alice'])).code).toBe(0);
     const approval = await run(['approve', '--data', cluster.dataDir, '--as', 'bob', '--json']);
     expect([approval.code, JSON.parse(approval.stdout).results[0].reasons[0].code]).toEqual([1, 'own-approval']);
+    const warning = /This host has no login for .*console:no-such-login/;
+    expect((await run(['config', 'validate', '--config', cluster.config, '--json'])).stdout).toMatch(warning);
+    expect((await run(['doctor', '--config', cluster.config, '--data', cluster.dataDir, '--json'])).stdout).toMatch(
+      warning,
+    );
     service.child.kill('SIGTERM');
-    expect((await service.ended).stderr).toMatch(/This host has no login for .*console:no-such-login/);
+    expect((await service.ended).stderr).toMatch(warning);
   });
 
   test('the console uses the service that LOCKSTEP_DATA names, and never the simulator in its place', async () => {

@@ -28,8 +28,8 @@ async function breakSlack(): Promise<NodeJS.ProcessEnv> {
   await once(proxy, 'listening');
   onTestFinished(() => void proxy.close());
   return {
-    SLACK_BOT_TOKEN: 'xoxb-1-down',
-    SLACK_APP_TOKEN: 'xapp-1-down',
+    SLACK_BOT_TOKEN: 'xoxb-1234567890-abcdef',
+    SLACK_APP_TOKEN: 'xapp-1234567890-abcdef',
     HTTPS_PROXY: `http://127.0.0.1:${(proxy.address() as AddressInfo).port}`,
   };
 }

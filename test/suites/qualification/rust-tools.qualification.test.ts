@@ -54,7 +54,7 @@ test('doctor reports no problem on a member, and the probe is complete', async (
   const ended = await runCommands('doctor', 'status lab');
   const failed = requireLastData(ended, 'doctor').checks.filter(({ state }) => state !== 'ok');
   // The lab has no chat.
-  expect(failed, formatConsoleResult(ended)).toMatchObject([{ id: 'alerts' }]);
+  expect(failed, formatConsoleResult(ended)).toMatchObject([{ id: 'config', state: 'warn' }, { id: 'alerts' }]);
   expectHealthyStatus(ended, 318);
 });
 

@@ -17,6 +17,6 @@ export function asLogin(login: string): NodeJS.ProcessEnv {
 /** Edits a copy of the simulator's configuration, in which the test's one login cannot play a second person. */
 export function allowOwnApproval(yaml: string): string {
   return yaml
-    .replace('[console:bob]', `[console:${userInfo().username}]`)
-    .replace('approvals: {', 'approvals: {allowRequester: true, ');
+    .replaceAll(/(operators|approvers): .*/g, `$1: [console:${userInfo().username}]`)
+    .replace(/approvals: .*/, 'approvals: {allowRequester: true}');
 }
