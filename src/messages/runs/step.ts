@@ -79,7 +79,7 @@ export function formatRejection(rejection: Rejection): string {
     case 'not-allowed':
       return rejection.group === null
         ? `no step group is allowed there. Allow those that the plan needs with "${formatAddReportedGroup(null)}"`
-        : `the member does not allow the step group "${rejection.group}". Allow it with "${formatAddReportedGroup(rejection.group)}"`;
+        : `the step group "${rejection.group}" must first be allowed with "${formatAddReportedGroup(rejection.group)}"`;
     case 'outdated':
       return `lockstep-member is not the version that was approved. ${UPDATE_HINT}`;
     case 'unknown-command':
