@@ -41,7 +41,8 @@ describe.skipIf(process.platform !== 'linux')('documented commands', () => {
       scenario: 'downgraded-all',
       command,
     });
-    const text = allowOwnApproval(readFileSync(simulator.config, 'utf8'));
+    const alerts = '    channels: {slack: C0123456789}\n    notify: [slack:U01ALICE]\n';
+    const text = allowOwnApproval(readFileSync(simulator.config, 'utf8')) + alerts;
     const knownHosts = /knownHosts: "(.*)"/.exec(text)[1];
     // Point to a new known_hosts file, so that no member is trusted yet.
     writeFileSync(

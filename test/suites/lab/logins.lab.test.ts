@@ -36,7 +36,8 @@ async function breakSlack(): Promise<NodeJS.ProcessEnv> {
 
 test('one login requests the repair and cannot approve it under any name, and the other approves it', async () => {
   await lab.scenario('downgraded-all');
-  const pids = await readWorkloadPids(lab);
+  const readInstances = async () => (await readWorkloadPids(lab)).map((pids) => pids.instances);
+  const instances = await readInstances();
   const config = await setUpAccess(lab, 'restricted', { groups: DEFAULT_GROUPS });
   const host = await startLoginHost(['ada', 'ben']);
   const installed = await host.runAsRoot(`cd /etc/lockstep
@@ -73,7 +74,7 @@ echo '    channels: {slack: C01OPS}
 
   expect(await ask('ben', `sudo lockstep approve ${run} --wait`)).toMatchObject({ run, state: 'succeeded' });
   await expectClusterRecovered(lab, 313);
-  expect(await readWorkloadPids(lab)).toEqual(pids);
-  expect(await ask('ada', 'sudo lockstep status lab')).toMatchObject({ health: 'healthy' });
+  expect(await readInstances()).toEqual(instances);
+  expect(await ask('ada', 'sudo lockstep status lab')).toMatchObject({ health: 'ok' });
   expect(await lab.must('m1', 'journalctl -t lockstep-member -o cat')).toContain('console:ben');
 });

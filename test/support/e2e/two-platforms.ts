@@ -14,6 +14,7 @@ import {
   openSlack,
   type Cleanup,
   type RunningService,
+  SLACK,
 } from './chat-world.ts';
 import { listRecordedData, getLatestRevision, type RecordedMessage } from './recorder.ts';
 import { createDiscordDriver, createSlackDriver, type PlatformDriver } from './platform-drivers.ts';
@@ -73,7 +74,8 @@ export async function recoverAcross(
     expect(both.on[card.address.platform === 'slack' ? 'slack' : 'discord'].visible(card)).toContain('recovered');
   }
   const run = await both.service.lockstep.store.listRuns({ limit: 1 });
-  expect(run[0]?.approvals.map(({ by }) => by.split(':')[0])).toEqual([approvedOn]);
+  // An approval is recorded under the first of the person's linked accounts.
+  expect(run[0]?.approvals.map(({ by }) => by)).toEqual([`slack:${SLACK.ben}`]);
   // Both threads must contain the same progress messages.
   const inThreads = (['slack', 'discord'] as const).map((platform) =>
     both.recorder.messages
