@@ -16,8 +16,8 @@ const mention = (approvers, requestedBy) => getApproverMentions(withApprovers(ap
 
 describe('the approvers that a card asks', () => {
   const approvers = ['slack:U1', 'discord:1', 'console:bob', 'slack:U2', 'discord:2', 'slack:U3'];
-  const people = [...cluster.people, ['slack:U2', 'discord:2']];
-  const list = (platform, given = [], approvals = {}) =>
+  const linked = [...cluster.people, ['slack:U2', 'discord:2'], ['console:bob']];
+  const list = (platform, given = [], approvals = {}, people = linked) =>
     listRemainingApprovers(
       { ...withApprovers(approvers, approvals), people },
       { requestedBy: 'discord:1', plan },
@@ -32,6 +32,10 @@ describe('the approvers that a card asks', () => {
 
   test('leave out a person who has approved from another account', () => {
     expect(list('discord', [{ by: 'slack:U2' }])).toEqual(['console:bob', 'slack:U3']);
+  });
+
+  test('leave out a login that could be the requester', () => {
+    expect(list('console', [], {}, linked.slice(0, -1))).toEqual(['slack:U2', 'slack:U3']);
   });
 
   test('leave out console users if the console may not approve', () => {

@@ -26,12 +26,21 @@ const reloadWith = (input) => reload({ read: () => load(input), config, clusters
 test('a reload updates clusters, roles and members in the shared cluster list', async () => {
   const sharedList = clusters;
   const yaml = yamlWithClusters('prod', 'stage')
-    .replace('console:alice', 'console:carol')
+    .replace('console:alice', 'console:no-such-login')
     .replace('10.0.0.2', '10.0.0.9');
   const result = await reloadWith({ yaml });
-  expect(result).toMatchObject({ ok: true, lines: ['Configuration reloaded. Clusters: prod, stage.'] });
+  expect(result).toMatchObject({
+    ok: true,
+    lines: [
+      expect.stringMatching(/warning: .* no login for console:no-such-login/),
+      'Configuration reloaded. Clusters: prod, stage.',
+    ],
+  });
   expect(sharedList.map(({ name }) => name)).toEqual(['prod', 'stage']);
-  expect(sharedList[0]).toMatchObject({ roles: { operators: ['console:carol'] }, members: [{}, { host: '10.0.0.9' }] });
+  expect(sharedList[0]).toMatchObject({
+    roles: { operators: ['console:no-such-login'] },
+    members: [{}, { host: '10.0.0.9' }],
+  });
 });
 
 test('an invalid configuration is refused with all its errors, and none of it is applied', async () => {
