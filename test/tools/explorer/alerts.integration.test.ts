@@ -22,7 +22,7 @@ test('the return of one of two dead hosts mentions nobody', async () => {
   expect((await expectNoViolation({ seed: 1, size: 3, actions })).mentions).toHaveLength(3);
 });
 
-test('behind a paused run, each outage mentions people, and so does the reminder', { timeout: 120_000 }, async () => {
+test('a pause mentions people, and so do its reminder and each outage behind it', { timeout: 120_000 }, async () => {
   const pause = { kind: 'run', line: 'evacuate prod m2 --move-instances', pauses: true, intervals: 1 };
   const actions = [
     pause,
@@ -33,7 +33,7 @@ test('behind a paused run, each outage mentions people, and so does the reminder
   ];
   const { reached, mentions } = await expectNoViolation({ seed: 1, size: 3, actions });
   expect(reached).toEqual(expect.arrayContaining(['run paused', 'reminder']));
-  expect(mentions).toHaveLength(3);
+  expect(mentions).toHaveLength(4);
 });
 
 test.for([1, 2])('story %i violates no invariant', { timeout: 240_000 }, async (seed) => {

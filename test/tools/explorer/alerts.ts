@@ -13,6 +13,7 @@ import { setInstanceState, addServices } from '../../simulator/model-services.ts
 
 const PERIOD_MS = 60_000;
 const DAY_MS = 86_400_000;
+const PAUSE = /^\s*The run to .* paused/;
 
 const ALL_OVN = ['m1', 'm2', 'm3', 'm4', 'm5'];
 
@@ -175,13 +176,16 @@ export async function exploreAlerts(story: AlertStory): Promise<Exploration> {
     }
   }
 
+  const pauseMentions: string[] = [];
   const mute = { until: 0 };
   const isMuted = (): boolean => world.state.now < mute.until;
 
   function judge(text: string): void {
     log(`mention: ${text}`);
-    if (isMuted()) violate('mention during a mute', text);
+    // No mute covers a pause or its reminders.
     if (text.includes('has been paused')) return void reached.add('reminder');
+    if (PAUSE.test(text)) return void pauseMentions.push(text);
+    if (isMuted()) violate('mention during a mute', text);
     const current = outages.filter(({ endedAt }) => endedAt === null || world.state.now - endedAt < PERIOD_MS);
     const fresh = current.filter(({ isMentioned }) => !isMentioned);
     const quietMs = world.state.now - now.mentionedAt;
@@ -257,6 +261,8 @@ export async function exploreAlerts(story: AlertStory): Promise<Exploration> {
       while (['approved', 'running'].includes(await read())) await service.wait(30);
       log(`the run is ${await read()}`);
       reached.add(`run ${await read()}`);
+      const mentions = pauseMentions.splice(0);
+      if (mentions.length !== Number((await read()) === 'paused')) violate('pause not mentioned once', mentions.join());
     },
     // Days in which nothing changes would take most of the time, so the simulator and Lockstep skip them.
     'days pass'({ days }) {
