@@ -17,10 +17,11 @@ const requiredCommands = (packageName: string, names: string): readonly MemberCo
 export const MEMBER_COMMANDS: readonly MemberCommand[] = [
   ...requiredCommands(
     'coreutils',
-    'base64 cat chgrp chmod cksum cp cut date dd du env head id ln ls mkdir mktemp mv od readlink rm sha256sum sleep stat sync tail timeout tr uname wc',
+    'base64 cat chgrp chmod cksum cp cut date dd du env head id ln ls mkdir mktemp mv od paste readlink rm sha256sum sleep sort stat sync tail timeout tr uname wc',
   ),
   ...requiredCommands('dash', 'sh'),
   ...requiredCommands('grep', 'grep'),
+  ...requiredCommands('sed', 'sed'),
   ...requiredCommands('mawk', 'awk'),
   ...requiredCommands('systemd', 'journalctl systemctl'),
   ...requiredCommands('tar', 'tar'),

@@ -6,8 +6,9 @@
 . probe/mounts.sh
 
 # The commands that this program calls, apart from sudo and those that come with snapd and LXD.
-EXPECTED_COMMANDS="base64 cat chgrp chmod cksum cp cut date dd du env head id ln ls mkdir mktemp mv od readlink rm \
-sha256sum sleep stat sync tail timeout tr uname wc sh grep awk journalctl systemctl tar flock curl sqlite3 logger openssl"
+EXPECTED_COMMANDS="base64 cat chgrp chmod cksum cp cut date dd du env head id ln ls mkdir mktemp mv od paste readlink rm \
+sha256sum sleep sort stat sync tail timeout tr uname wc sh grep sed awk journalctl systemctl tar flock curl sqlite3 \
+logger openssl"
 
 collect_files() {
   print_file_facts >"$parts_dir/files" 2>/dev/null
