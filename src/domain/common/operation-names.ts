@@ -48,3 +48,8 @@ const DECLARES_DEAD: Readonly<Record<Operation, boolean>> = {
 export function declaresDead(type: string): boolean {
   return isOperation(type) && DECLARES_DEAD[type];
 }
+
+/** Whether runs of this type go through the hosts one at a time, and may reboot them. */
+export function isHostMaintenance(type: string | undefined): boolean {
+  return type === 'reboot';
+}

@@ -2,7 +2,7 @@
  * A run is the execution of a plan. This module defines its states and stored records. `run-machine.ts` defines the
  * transitions.
  */
-import type { RunType } from '../common/operation-names.ts';
+import { isHostMaintenance, type RunType } from '../common/operation-names.ts';
 import type { ClusterName, IncidentId, MemberName, RunId } from '../common/ids.ts';
 import type { RunEvent } from '../timeline/event-payloads.ts';
 import type { StepNote } from '../timeline/run-details.ts';
@@ -156,7 +156,7 @@ export function findPrecedingUpgrade(
   type: RunType | undefined,
   startsAt: number,
 ): Run | undefined {
-  if (type !== 'reboot') return undefined;
+  if (!isHostMaintenance(type)) return undefined;
   return open.find((run) => isDeferred(run) && run.strategy === 'upgrade' && (run.plan.startsAt ?? 0) <= startsAt);
 }
 

@@ -3,6 +3,7 @@
  * admission check, the maintenance window is open, the Lockstep version is the same, and it has been resumed fewer than
  * three times. Otherwise it pauses for an operator and reports which stages are done.
  */
+import { isHostMaintenance } from '../../domain/common/operation-names.ts';
 import type { RunEvent } from '../../domain/timeline/event-payloads.ts';
 import { hasSentChange } from '../../domain/run/admission.ts';
 import { getEntryPayloads } from '../../domain/run/legacy-timeline-text.ts';
@@ -103,7 +104,7 @@ async function countResumes({ deps }: RunContext, run: Run): Promise<number> {
 
 /** Returns nothing for a rolling reboot, whose card shows the progress of each member. */
 function summarizeProgress({ plan, steps }: Run): readonly RunEvent[] {
-  if (plan.strategy === 'reboot') return [];
+  if (isHostMaintenance(plan.strategy)) return [];
   const titles = (matches: (states: readonly string[]) => boolean): readonly string[] =>
     plan.stages
       .filter((stage) =>
