@@ -39,6 +39,7 @@ export async function showOkToStop(
   const input = { ...settings, ...(deps.ownHost && { ownHost: deps.ownHost }), observation, diagnosis, maintenance };
   const request = { name: scope === 'daemon' ? 'restart' : 'reboot', members: [member], options: {} } as const;
   const own = observation.members.find((one) => one.member === member);
+  const facts = findMaintenanceFacts(maintenance, member);
   const view = {
     cluster: cluster.name,
     scope,
@@ -49,8 +50,8 @@ export async function showOkToStop(
       scope,
       findings: diagnosis.findings,
     }),
-    facts: findMaintenanceFacts(maintenance, member),
-    needsReboot: own === undefined ? null : needsReboot(own),
+    facts,
+    needsReboot: own === undefined ? null : needsReboot(own, facts?.outdatedServices),
   };
   await answer({
     message: okToStopMessage(view, getPackaging(diagnosis)),

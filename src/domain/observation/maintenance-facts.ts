@@ -157,6 +157,8 @@ export interface MaintenanceFacts {
   readonly inhibitors?: readonly string[];
   /** Why the inhibitors could not be listed. Untrusted member output. */
   readonly inhibitorsError?: string;
+  /** The host's services that still run a replaced library or program. Absent if there are none. Untrusted member output. */
+  readonly outdatedServices?: readonly string[];
   /** The names of the cluster's links to other clusters. Absent if LXD was not asked. Untrusted member output. */
   readonly clusterLinks?: readonly string[];
   /** The operations on this member, in all projects. */

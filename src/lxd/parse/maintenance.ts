@@ -20,10 +20,12 @@ export function parseMaintenanceFacts(parts: ProbeParts): MaintenanceFacts {
   const boot = readPart(parts, 'boot');
   const lines = boot.ok ? splitLines(boot.value) : [];
   const [inhibitors, links] = [readPart(parts, 'inhibitors'), readPart(parts, 'links')];
+  const outdated = readPart(parts, 'outdated');
   return {
     bootId: /^[0-9a-f-]{36}$/.exec(findLineValue(lines, 'boot-id') ?? '')?.[0] ?? null,
     ...(inhibitors.ok && inhibitors.value !== '' && { inhibitors: splitLines(inhibitors.value).map(clipText) }),
     ...(!inhibitors.ok && { inhibitorsError: inhibitors.error }),
+    ...(outdated.ok && outdated.value !== '' && { outdatedServices: splitLines(outdated.value).map(clipText) }),
     ...(links.ok && {
       clusterLinks: splitLines(links.value).map((url) => clipText(url.slice(url.lastIndexOf('/') + 1))),
     }),

@@ -4,10 +4,11 @@ import { findPendingKernel } from '../facts/kernels.ts';
 import { affectsLxd } from './snap-state.ts';
 
 /** Null if nothing asks for a reboot but the running kernel is not among the installed ones, or they are unknown. */
-export function needsReboot(observation: MemberObservation): boolean | null {
+export function needsReboot(observation: MemberObservation, outdatedServices: readonly string[] = []): boolean | null {
   const { isRebootRequired, kernels } = observation.facts ?? {};
   if (
     isRebootRequired === true ||
+    outdatedServices.length > 0 ||
     findPendingKernel(observation) !== undefined ||
     listWaitingChanges(observation).length > 0
   )

@@ -66,6 +66,8 @@ interface RebootedHost {
   readonly notes: readonly StopNote[];
   /** The IDs of the Ceph OSDs on the host. */
   readonly osds: readonly number[];
+  /** Set if the host reboots only if a reboot is due at its turn. It says what was expected at the request. */
+  readonly expected?: 'reboot' | 'no-reboot' | 'unknown';
 }
 
 export interface RebootTypes {

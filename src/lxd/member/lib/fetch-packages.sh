@@ -2,6 +2,7 @@
 . lib/apt.sh
 . lib/apt-checks.sh
 . lib/fetch-snap.sh
+. lib/pending-updates.sh
 . lib/staging.sh
 
 # The free space that unpacking needs, with new dependencies such as QEMU: 512 MiB.
@@ -60,8 +61,8 @@ resolve_package_version() {
 
 # Saves what the last simulation installs besides $package_requests, and sets $dependencies to it.
 save_dependencies() {
-  dependencies=$(awk -v requests=" $package_requests" '$1 == "Inst" && !index(requests, " " $2 "=") {
-    print $2 "=" substr($3 ~ /^[(]/ ? $3 : $4, 2) }' "$APT_LOG")
+  dependencies=$(parse_installations <"$APT_LOG" |
+    awk -v requests=" $package_requests" '!index(requests, " " $1 "=") { print $1 "=" $3 }')
   echo "$dependencies" >"$APT_DEPENDENCIES" || failed reason=write
 }
 
