@@ -8,7 +8,7 @@ import {
   abortPreparation,
   listPreparing,
   listPreparingHere,
-} from '../src/app/upgrade/preparations.ts';
+} from '../src/app/run/preparations.ts';
 import { validateAbort } from '../src/app/run/unused-options.ts';
 
 export const abort = defineCommand({

@@ -28,6 +28,7 @@ import { runs } from './runs.ts';
 import { status } from './status.ts';
 import { timeline } from './timeline.ts';
 import { unhold } from './unhold.ts';
+import { updateHosts } from './update-hosts.ts';
 import { upgrade } from './upgrade.ts';
 import { version } from './version.ts';
 import { wait } from './wait.ts';
@@ -58,6 +59,7 @@ export const COMMANDS: readonly Command[] = [
   evacuate,
   restore,
   reboot,
+  updateHosts,
   resync,
   renewCertificate,
   remove,

@@ -1,11 +1,7 @@
 /** `reboot`: posts a plan to evacuate, reboot and restore one member at a time. */
-import { requireCluster } from '../src/app/context/cluster-lookup.ts';
-import { replyWithProblem } from '../src/app/context/error-replies.ts';
 import { argument, defineCommand, option, requiredArgument } from '../src/app/parser/command-definition.ts';
-import { parseEvacuationOptions } from '../src/app/run/evacuation-mode.ts';
-import { requestOperation } from '../src/app/run/operation.ts';
-import { requireMemberName } from '../src/domain/common/ids.ts';
-import { EVACUATION_MODE_OPTIONS, OPERATION_OPTIONS } from './operation-options.ts';
+import { requestHostMaintenance } from '../src/app/run/host-maintenance.ts';
+import { REBOOT_OPTIONS } from './operation-options.ts';
 
 export const reboot = defineCommand({
   name: 'reboot',
@@ -13,13 +9,8 @@ export const reboot = defineCommand({
   params: {
     cluster: requiredArgument({ kind: 'cluster' }, 'The cluster to reboot.'),
     members: argument({ kind: 'members' }, 'The members to reboot. Default: all.'),
-    needed: option({ kind: 'flag' }, 'Reboot only hosts that have a new kernel or /var/run/reboot-required.'),
-    ...EVACUATION_MODE_OPTIONS,
-    'include-new-instances': option(
-      { kind: 'flag' },
-      'Also reboot if more instances run by then. The approver confirms that.',
-    ),
-    ...OPERATION_OPTIONS,
+    needed: option({ kind: 'flag' }, 'Reboot only the hosts on which a reboot is due when the run reaches them.'),
+    ...REBOOT_OPTIONS,
   },
   help: { group: 'maintain', brief: 'Reboot one member at a time' },
   discordCommand: 'lxd-ops',
@@ -31,20 +22,5 @@ export const reboot = defineCommand({
     'reboot prod m2 m3 --move-instances',
   ],
   synonyms: ['rolling reboot'],
-  handle(ctx, values) {
-    const mode = parseEvacuationOptions('reboot', values);
-    if (!mode.ok) return replyWithProblem(ctx, mode.error);
-    const members = (values.members ?? []).map(requireMemberName);
-    const options = {
-      ...(values.needed && ({ needed: true } as const)),
-      ...mode.value,
-      ...(values['include-new-instances'] && ({ 'include-new-instances': true } as const)),
-    };
-    return requestOperation(
-      ctx,
-      requireCluster(ctx.deps, values.cluster),
-      { name: 'reboot', members, options },
-      values,
-    );
-  },
+  handle: (ctx, values) => requestHostMaintenance(ctx, 'reboot', values, values.needed ? { needed: true } : {}),
 });

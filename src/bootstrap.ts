@@ -45,7 +45,7 @@ import { createRaftLogReader } from './probe/raft-log-reader.ts';
 import { createMemberReader } from './probe/member-reader.ts';
 import { createProber } from './probe/prober.ts';
 import { createSharedProber } from './probe/shared-prober.ts';
-import { createStager, type Stager } from './probe/stager.ts';
+import { createStager, type ClosableStager } from './probe/stager.ts';
 import { recordProbeIfPossible } from './app/problems/record-probe.ts';
 import { COMMANDS } from '../commands/index.ts';
 import { toStepSample } from './app/problems/metric-samples.ts';
@@ -209,7 +209,7 @@ interface Components {
   readonly deps: AppDeps;
   readonly store: SqliteStore;
   readonly runner: Runner;
-  readonly stager: Stager;
+  readonly stager: ClosableStager;
   readonly outbox: Outbox;
   readonly transport: Transport;
   readonly timers: Timers;

@@ -1,7 +1,8 @@
 /**
- * Builds the calls that stage a snap revision on a member and remove it again, and the call that finds open LXD client
- * sessions. Their code is in `member/commands`. They are not plan steps, and each can safely be sent again at any time.
+ * Builds the calls that stage an upgrade or host updates on a member and remove them again, and the call that finds open
+ * LXD client sessions. Their code is in `member/commands`. They are not plan steps, and each can safely be sent again at any time.
  */
+import type { StagingType } from '../domain/common/operation-names.ts';
 import type { MemberCall } from '../domain/plan/member-call.ts';
 import { buildCall } from './call.ts';
 import { getCodeHash } from './program.ts';
@@ -24,6 +25,18 @@ export function buildStageCall(revision: string): MemberCall {
   return buildCall('stage', { revision: target, timeout: STAGING_TIMEOUT_S, code: getCodeHash() });
 }
 
+export function buildStageUpdatesCall(options: {
+  readonly isSecurityOnly: boolean;
+  readonly isPreview: boolean;
+}): MemberCall {
+  return buildCall('stage-updates', {
+    security: options.isSecurityOnly ? 'yes' : undefined,
+    preview: options.isPreview ? 'yes' : undefined,
+    timeout: STAGING_TIMEOUT_S,
+    code: getCodeHash(),
+  });
+}
+
 export function buildStagingProgressCall(): MemberCall {
   return buildCall('staging-progress', { timeout: SHORT_TIMEOUT_S });
 }
@@ -34,8 +47,8 @@ export function buildCancelStagingCall(): MemberCall {
 }
 
 /** The call names no code hash, so that it also works with an older program. */
-export function buildUnstageCall(): MemberCall {
-  return buildCall('unstage', { timeout: UNSTAGE_TIMEOUT_S });
+export function buildUnstageCall(type: StagingType): MemberCall {
+  return buildCall(type === 'upgrade' ? 'unstage' : 'unstage-updates', { timeout: UNSTAGE_TIMEOUT_S });
 }
 
 export function buildSessionsCall(): MemberCall {

@@ -93,6 +93,10 @@ const SETTLE_SLACK_S = 300;
 const PENDING_ROW_TIMEOUT_MS = 90_000;
 /** The last attempt of `remove-raft-entry` can begin just before its wait ends, and makes three requests. */
 const LAST_ATTEMPT_MS = 30_000;
+/** Allows for two minutes of waiting for dpkg's lock, for hashing the staged files, or for fetching the package lists. */
+const UPDATES_TIMEOUT_MS = 240_000;
+/** For listing the instances before a site check, and for killing one that ignores its time limit. */
+const SITE_CHECK_MARGIN_S = 180;
 
 const MAX_SETTLE_S = 3600;
 const MAX_ROW_ID = 999_999_999;
@@ -150,10 +154,11 @@ export const STEP_TYPES: { readonly [K in StepKind]: StepType<StepParamsOf<K>> }
     timeoutMs: (params) => waitTimeoutMs(params) + HASH_TIMEOUT_MS,
     /** An operator can quickly clear the usual causes of failure, such as an open `lxc` session. */
     mayFailTransiently: true,
-    buildArguments: ({ revision, sha256, waitS }) => {
-      if (!SHA256.test(sha256)) throw new Error('invalid SHA-256 hash');
-      return { revision: formatRevisionOrVersion(revision), sha256, wait: formatWaitSeconds(waitS) };
-    },
+    buildArguments: ({ revision, sha256, waitS }) => ({
+      revision: formatRevisionOrVersion(revision),
+      sha256: requireSha256(sha256),
+      wait: formatWaitSeconds(waitS),
+    }),
   },
   /** Saves a member's settings and prepares it for an upgrade, before any member changes version. */
   'prepare-upgrade': {
@@ -416,6 +421,35 @@ export const STEP_TYPES: { readonly [K in StepKind]: StepType<StepParamsOf<K>> }
       wait: formatWaitSeconds(waitS),
     }),
   },
+  /** This step and the next two install a host's updates. */
+  'verify-updates': {
+    effect: 'read',
+    timeoutMs: () => UPDATES_TIMEOUT_MS,
+    buildArguments: ({ sha256 }) => ({ sha256: requireSha256(sha256) }),
+  },
+  'install-updates': {
+    effect: 'once',
+    ...POLLED,
+    timeoutMs: () => UPDATES_TIMEOUT_MS,
+    mayFailTransiently: true,
+    buildArguments: ({ run, sha256 }) => ({ run: requireRunId(run), sha256: requireSha256(sha256) }),
+  },
+  'tidy-updates': {
+    effect: 'idempotent',
+    changesNothing: true,
+    timeoutMs: () => UPDATES_TIMEOUT_MS,
+    trustsEarlyCheck: true,
+    joinsPreviousAttempt: true,
+    buildArguments: () => ({}),
+  },
+  /** Calls a site's own check before the member's instances stop, or after they are back. */
+  'site-check': {
+    effect: 'once',
+    timeoutMs: polledTimeoutMs,
+    pollLimitS: ({ waitS }) => waitS + SITE_CHECK_MARGIN_S,
+    mayFailTransiently: true,
+    buildArguments: ({ run, name, waitS }) => ({ run: requireRunId(run), name, limit: formatWaitSeconds(waitS) }),
+  },
   /** Evacuates the member on which it runs. */
   evacuate: {
     effect: 'once',
@@ -428,7 +462,7 @@ export const STEP_TYPES: { readonly [K in StepKind]: StepType<StepParamsOf<K>> }
     ...POLLED,
     interruptsHost: true,
     buildArguments({ run, bootId }) {
-      if (!BOOT_ID.test(bootId)) throw new Error('invalid boot ID');
+      if (bootId !== undefined && !BOOT_ID.test(bootId)) throw new Error('invalid boot ID');
       return { run: requireRunId(run), boot: bootId };
     },
   },
@@ -630,6 +664,11 @@ function buildReplacementArguments({
 function requireValidChannel({ channel = '' }: StepParamsOf<'prepare-upgrade'>): string {
   if (channel !== '' && !CHANNEL.test(channel)) throw new Error('invalid snap channel');
   return channel;
+}
+
+function requireSha256(hash: string): string {
+  if (!SHA256.test(hash)) throw new Error('invalid SHA-256 hash');
+  return hash;
 }
 
 function formatRowId(id: number): string {

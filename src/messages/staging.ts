@@ -1,15 +1,13 @@
-/** Explains why the new version could not be staged on a member, and what to do next. */
+/** Explains why a new version or the host updates could not be staged on a member, and what to do next. */
 import { formatProgramUpdate } from '../text/shell-commands.ts';
 import type { MemberName } from '../domain/common/ids.ts';
 import type { Packaging } from '../domain/observation/packaging.ts';
-import type { StagingStatus } from '../domain/observation/snap-updates.ts';
+import type { StagingFailure } from '../domain/observation/snap-updates.ts';
 import type { RefusalReason } from '../domain/remediation/refusal.ts';
 import { type RichText, lxdCommand, richText } from '../domain/common/rich-text.ts';
 import { listAll } from '../text/grammar.ts';
 import { formatAddReportedGroup } from './member-access.ts';
 import { formatMemberError } from './runs/step.ts';
-
-type StagingFailure = Extract<StagingStatus, { kind: 'refused' | 'no-answer' }>;
 
 interface StagingFailureText {
   readonly code: RefusalReason['code'];
@@ -116,6 +114,44 @@ export function formatStagingFailure(member: MemberName, staging: StagingFailure
         text: `The new version could not be staged on ${member} (${reason}).`,
         next: `Check /var/lib/lockstep on ${member}, ${RETRY_HINT}.`,
       };
+  }
+}
+
+/** Returns the cause and what to do about it. */
+export function formatUpdateStagingFailure(member: MemberName, staging: StagingFailure): string {
+  if (staging.kind === 'no-answer') return `${member} did not respond: ${staging.text}.`;
+  const { reason, values } = staging;
+  const error = formatMemberError(values);
+  switch (reason) {
+    case 'unsupported-system':
+      return `${member} runs "${values['system'] ?? 'unknown'}", and update-hosts works only on Debian and Ubuntu. Update it with its own tools and run "reboot", or name only the other members.`;
+    case 'apt-update':
+      return `apt on ${member} could not update its package lists${error}. Fix or disable that source.`;
+    case 'apt':
+      return `apt on ${member} could not select the updates${error}.`;
+    case 'apt-download':
+      return `apt on ${member} could not download the updates${error}.`;
+    case 'too-slow':
+      return `The download on ${member} did not finish in time. A new request keeps the files that are complete.`;
+    case 'no-security-source':
+      return `No apt source on ${member} has a suite that ends in "-security", so security updates cannot be recognized. Add that source, or leave out --security.`;
+    case 'no-package-hash':
+      return `An apt source on ${member} publishes no SHA-256 hashes, so an approval could not cover its packages.`;
+    case 'cluster-selected':
+      return `apt on ${member} would install a package of the daemon, Ceph or OVN along with the updates. Upgrade that first.`;
+    case 'too-many-updates':
+      return `${member} has more than ${values['limit'] ?? '?'} pending updates, which is the limit for one run. Check that its apt sources name its own release.`;
+    case 'dpkg-unfinished':
+      return `dpkg on ${member} has not finished installing ${listAll((values['packages'] ?? '?').split(','))}. If apt is running there, wait for it. Otherwise run "dpkg --configure -a", and repair what "dpkg --audit" still lists.`;
+    case 'disk-low':
+      return `${member} does not have enough free space in /var/cache${formatMissingSpace(values)}.`;
+    case 'boot-full':
+      return `/boot on ${member} has no room for the new kernel${formatMissingSpace(values)}. Remove old kernels, for example with "apt autoremove --purge".`;
+    case 'in-use':
+    case 'updates-busy':
+      return `${member} is still staging or installing the updates of an earlier request. Wait for that to end.`;
+    default:
+      return `The updates could not be staged in /var/cache/lockstep-updates on ${member} (${reason}).`;
   }
 }
 

@@ -122,10 +122,11 @@ function findHealingChange(stages: readonly PlanStage[]): Pick<Plan, 'healingS'>
 function numberStages(stepTypes: StepTraitsByKind, drafts: readonly StageDraft[]): readonly PlanStage[] {
   return drafts
     .filter(({ members }) => members.length > 0)
-    .map(({ members, paramsFor, after, gate }, index) => ({
+    .map(({ members, paramsFor, after, gate, ifRebootDue }, index) => ({
       steps: members.map((member) => buildStep(stepTypes, index + 1, member, paramsFor(member))),
       ...(after === undefined ? {} : { after }),
       ...(gate === undefined ? {} : { gate }),
+      ...(ifRebootDue === undefined ? {} : { ifRebootDue }),
     }));
 }
 

@@ -63,9 +63,10 @@ export function revalidatePlan(approved: Plan, input: PlanInput, stepTypes: Step
 }
 
 /** Whether a new request would be refused. `recover` and `upgrade` may choose another plan, if they reach every member. */
-export function isRepeatRefused({ operation }: Plan, input: PlanInput, stepTypes: StepTraitsByKind): boolean {
+export function isRepeatRefused({ operation, startsAt }: Plan, input: PlanInput, stepTypes: StepTraitsByKind): boolean {
   if (operation === undefined) return input.diagnosis.findings.some(({ kind }) => kind === 'member-unreachable');
-  return planOperation({ ...input, confirmStop: 'at-approval' }, operation, stepTypes).kind === 'refusal';
+  const request = { ...input, confirmStop: 'at-approval', isScheduled: startsAt !== undefined } as const;
+  return planOperation(request, operation, stepTypes).kind === 'refusal';
 }
 
 /** Whether a ready daemon gets no answer from the database, although a majority of the voters is running. */

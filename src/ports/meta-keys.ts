@@ -49,6 +49,9 @@ export const META_KEYS = {
   stagedUntil: (cluster: ClusterName) => `staged:${cluster}`,
   /** The chat location of the card that shows the progress of staging a snap. */
   stagingCard: (cluster: ClusterName) => `staging-card:${cluster}`,
+  /** The same two for the packages of `update-hosts`. */
+  updatesStagedUntil: (cluster: ClusterName) => `updates-staged:${cluster}`,
+  updatesStagingCard: (cluster: ClusterName) => `updates-staging-card:${cluster}`,
 
   /** The cluster, run or incident that a chat message is about, unless the message is a stored card. */
   threadSubject: (platform: string, channel: string, message: string) => `thread:${platform}:${channel}:${message}`,

@@ -1,4 +1,5 @@
 /** Reads from the members, in parallel, what the stop gate or a removal needs beyond the probe. */
+import { isHostMaintenance } from '../domain/common/operation-names.ts';
 import type { MemberName } from '../domain/common/ids.ts';
 import { err, ok } from '../domain/common/result.ts';
 import { listTightPools, type PlannedMoves } from '../domain/maintenance/stop-checks/space.ts';
@@ -56,10 +57,10 @@ export function createMaintenanceReader(deps: ReaderDeps): MaintenanceReader {
 /** Only these requests copy local volumes. A restore first completes an evacuation that has broken off. */
 function listPlannedMoves(cluster: ClusterConfig, request: ProcedureRequest): PlannedMoves {
   if (request.name === 'restore') return { evacuated: request.members, restored: request.members };
-  const isEvacuation = request.name === 'evacuate' || request.name === 'reboot';
+  const isEvacuation = request.name === 'evacuate' || isHostMaintenance(request.name);
   if (!isEvacuation || !('move-instances' in request.options)) return { evacuated: [], restored: [] };
   const members = request.members.length > 0 ? request.members : cluster.members.map(({ name }) => name);
-  return { evacuated: members, restored: request.name === 'reboot' ? members : [] };
+  return { evacuated: members, restored: isHostMaintenance(request.name) ? members : [] };
 }
 
 /** The pool names that the member accepts. */

@@ -1,20 +1,26 @@
 /**
- * Stages a snap revision on members and removes it again. The stager uses its own connections, because a download takes
- * minutes and must not delay probes or runs. A download is resumed if its connection breaks.
+ * Stages an upgrade or host updates on members, and removes them again. The stager uses its own connections, because a
+ * download takes minutes and must not delay probes or runs. A download is resumed if its connection breaks.
  */
 import type { MemberName } from '../domain/common/ids.ts';
+import type { StagingType } from '../domain/common/operation-names.ts';
+import { err, ok, type Result } from '../domain/common/result.ts';
 import type { ClusterConfig, Member } from '../domain/observation/cluster-config.ts';
-import type { ClientSession, StagingStatus } from '../domain/observation/snap-updates.ts';
+import type { ClientSession, StagingFailure, StagingStatus } from '../domain/observation/snap-updates.ts';
 import type { MemberCall } from '../domain/plan/member-call.ts';
+import type { HostUpdates } from '../domain/plan/operations/host-updates.ts';
+import { parseStagedUpdates } from '../lxd/parse/staged-updates.ts';
 import {
   buildCancelStagingCall,
   buildSessionsCall,
   buildStageCall,
+  buildStageUpdatesCall,
   buildStagingProgressCall,
   buildUnstageCall,
   STAGING_TIMEOUT_S,
 } from '../lxd/staging.ts';
 import { parseStepResult, type StepResult } from '../lxd/step-result.ts';
+import type { Stager, StagingRequest } from '../ports/stager.ts';
 import type { Timers } from '../ports/system.ts';
 import type { ExecOutcome, SshTarget, Transport } from '../ports/transport.ts';
 import { classifyExecFailure } from './reachability.ts';
@@ -25,22 +31,7 @@ export interface StagerDeps {
   readonly timers: Timers;
 }
 
-interface StageRequest {
-  readonly cluster: ClusterConfig;
-  /** The revision for each member. Revisions differ by architecture. */
-  readonly revisions: ReadonlyMap<MemberName, string>;
-  readonly onProgress: (progress: ReadonlyMap<MemberName, StagingStatus>) => void;
-  /** Aborting this signal cancels the downloads on the members. */
-  readonly aborted?: AbortSignal;
-}
-
-export interface Stager {
-  /** Stages the snap on all members in parallel. Never rejects for member, snapd or snap store errors. */
-  stage(request: StageRequest): Promise<ReadonlyMap<MemberName, StagingStatus>>;
-  /** Lists the open LXD client sessions, and the members that could not be checked. */
-  sessions(cluster: ClusterConfig): Promise<readonly ClientSession[]>;
-  /** Removes the staged snap. Returns the members on which files may remain. */
-  unstage(cluster: ClusterConfig): Promise<readonly MemberName[]>;
+export interface ClosableStager extends Stager {
   /** Closes all connections. Operations in progress end shortly with `no-answer`. */
   close(): Promise<void>;
 }
@@ -54,7 +45,7 @@ const PROGRESS_POLL_MS = 2_000;
 const MAX_ATTEMPTS = 20;
 const RETRY_DELAY_MS = 5_000;
 
-export function createStager({ connect, timers }: StagerDeps): Stager {
+export function createStager({ connect, timers }: StagerDeps): ClosableStager {
   const open = new Set<Transport>();
   const closing = new AbortController();
 
@@ -74,20 +65,21 @@ export function createStager({ connect, timers }: StagerDeps): Stager {
     target: SshTarget,
     call: MemberCall,
     signal: AbortSignal,
-  ): Promise<StagingStatus> {
+  ): Promise<StagingAnswer> {
     const timeoutMs = STAGING_TIMEOUT_S * 1000 + target.ssh.timeoutMs + COMMAND_TIMEOUT_MS;
     for (let attempt = 1; ; attempt += 1) {
       const outcome = await transport.exec(target, { call, timeoutMs });
       const result = parseOutcome(call, outcome);
       const shouldRetry = result?.kind === 'said' ? result.status === 'waiting' : outcome.kind === 'lost';
       if (!shouldRetry || attempt >= MAX_ATTEMPTS || (await timers.sleep(RETRY_DELAY_MS, signal)) === 'aborted') {
-        return toStagingStatus(outcome, result);
+        return { outcome, status: toStagingStatus(outcome, result), result };
       }
     }
   }
 
   async function pollProgress(
-    { cluster, onProgress, aborted }: StageRequest,
+    { cluster, onProgress, aborted }: StagingRequest,
+    type: StagingType,
     state: Map<MemberName, StagingStatus>,
     finished: AbortSignal,
   ): Promise<void> {
@@ -95,20 +87,52 @@ export function createStager({ connect, timers }: StagerDeps): Stager {
       while ((await timers.sleep(PROGRESS_POLL_MS, finished)) === 'elapsed') {
         const downloading = cluster.members.filter(({ name }) => state.get(name)?.kind === 'under-way');
         if (aborted?.aborted === true) {
-          const cancel = { call: buildCancelStagingCall(), timeoutMs: COMMAND_TIMEOUT_MS };
+          const call = type === 'upgrade' ? buildCancelStagingCall() : buildUnstageCall(type);
+          const cancel = { call, timeoutMs: COMMAND_TIMEOUT_MS };
           await Promise.all(downloading.map((member) => transport.exec(toSshTarget(cluster, member), cancel)));
           continue;
         }
+        // Only an upgrade reports how far its download is.
+        const asked = type === 'upgrade' ? downloading : [];
         const results = await Promise.all(
-          downloading.map((member) => fetchProgress(transport, toSshTarget(cluster, member))),
+          asked.map((member) => fetchProgress(transport, toSshTarget(cluster, member))),
         );
-        for (const [index, { name }] of downloading.entries()) {
+        for (const [index, { name }] of asked.entries()) {
           const progress = results[index] ?? null;
           if (progress !== null && state.get(name)?.kind === 'under-way') state.set(name, progress);
         }
         if (!finished.aborted) onProgress(state);
       }
     });
+  }
+
+  /** Sends each member its call, in parallel. The answers are in the order of the configuration. */
+  async function stageOnMembers(
+    request: StagingRequest,
+    type: StagingType,
+    calls: ReadonlyMap<MemberName, MemberCall>,
+  ): Promise<readonly (readonly [MemberName, StagingAnswer])[]> {
+    const { cluster, onProgress } = request;
+    const state = new Map<MemberName, StagingStatus>();
+    for (const name of calls.keys()) state.set(name, { kind: 'under-way', bytes: 0, of: 0 });
+    const finished = new AbortController();
+    const signal = AbortSignal.any([closing.signal, ...(request.aborted === undefined ? [] : [request.aborted])]);
+    const polling = pollProgress(request, type, state, finished.signal);
+    const answers = await withTransport((transport) =>
+      Promise.all(
+        cluster.members.map(async (member) => {
+          const call = calls.get(member.name);
+          if (call === undefined) return [];
+          const answer = await stageOnMember(transport, toSshTarget(cluster, member), call, signal);
+          state.set(member.name, answer.status);
+          onProgress(state);
+          return [[member.name, answer] as const];
+        }),
+      ),
+    );
+    finished.abort();
+    await polling;
+    return answers.flat();
   }
 
   function runOnAllMembers(cluster: ClusterConfig, call: MemberCall): Promise<readonly MemberResult[]> {
@@ -125,32 +149,21 @@ export function createStager({ connect, timers }: StagerDeps): Stager {
 
   return {
     async stage(request) {
-      const { cluster, revisions, onProgress } = request;
-      const state = new Map<MemberName, StagingStatus>();
-      for (const name of revisions.keys()) state.set(name, { kind: 'under-way', bytes: 0, of: 0 });
-      const finished = new AbortController();
-      const signal = AbortSignal.any([closing.signal, ...(request.aborted === undefined ? [] : [request.aborted])]);
-      const polling = pollProgress(request, state, finished.signal);
-      await withTransport(async (transport) => {
-        const all = cluster.members.map(async (member) => {
-          const revision = revisions.get(member.name);
-          if (revision === undefined) return;
-          const call = buildStageCall(revision);
-          state.set(member.name, await stageOnMember(transport, toSshTarget(cluster, member), call, signal));
-          onProgress(state);
-        });
-        await Promise.all(all);
-      });
-      finished.abort();
-      await polling;
-      return state;
+      const calls = new Map([...request.revisions].map(([member, revision]) => [member, buildStageCall(revision)]));
+      const answers = await stageOnMembers(request, 'upgrade', calls);
+      return new Map(answers.map(([member, { status }]) => [member, status]));
+    },
+    async stageUpdates(request) {
+      const calls = new Map(request.members.map((member) => [member, buildStageUpdatesCall(request)]));
+      const answers = await stageOnMembers(request, 'update-hosts', calls);
+      return new Map(answers.map(([member, answer]) => [member, toHostUpdates(member, answer)]));
     },
     async sessions(cluster) {
       const results = await runOnAllMembers(cluster, buildSessionsCall());
       return results.flatMap(toClientSessions);
     },
-    async unstage(cluster) {
-      const results = await runOnAllMembers(cluster, buildUnstageCall());
+    async unstage(cluster, type) {
+      const results = await runOnAllMembers(cluster, buildUnstageCall(type));
       return results.flatMap(({ member, result }) => {
         const isRemoved = result?.kind === 'said' && (result.status === 'done' || result.status === 'already');
         return isRemoved ? [] : [member];
@@ -166,6 +179,24 @@ export function createStager({ connect, timers }: StagerDeps): Stager {
 interface MemberResult {
   readonly member: MemberName;
   readonly result: StepResult | null;
+}
+
+interface StagingAnswer {
+  readonly outcome: ExecOutcome;
+  readonly result: StepResult | null;
+  readonly status: StagingStatus;
+}
+
+function toHostUpdates(
+  member: MemberName,
+  { outcome, result, status }: StagingAnswer,
+): Result<HostUpdates, StagingFailure> {
+  if (status.kind === 'refused' || status.kind === 'no-answer') return err(status);
+  const updates =
+    outcome.kind === 'exited' && result?.kind === 'said' ? parseStagedUpdates(outcome.stdout, result.values) : null;
+  return updates === null
+    ? err({ kind: 'refused', reason: 'unreadable-list', values: {} })
+    : ok({ member, ...updates });
 }
 
 function toSshTarget(cluster: ClusterConfig, member: Member): SshTarget {

@@ -35,6 +35,8 @@ import type { Recovery } from '../domain/common/strategy-names.ts';
 import type { RunType } from '../domain/common/operation-names.ts';
 import { UPGRADE_MESSAGES, UPGRADE_REFUSALS } from './upgrade/messages.ts';
 import { readProcedure } from '../domain/plan/plan.ts';
+import { UPDATE_HOSTS_MESSAGES, UPDATE_HOSTS_REFUSALS } from './update-hosts/messages.ts';
+import { updateHosts } from './update-hosts/rules.ts';
 import { upgrade } from './upgrade/rules.ts';
 import { guardStops } from './shared/plan-stops.ts';
 import type { PlannerContext } from './shared/planner-context.ts';
@@ -62,6 +64,7 @@ const PROCEDURES: { readonly [N in RunType]: Procedure<N> } = {
   evacuate: { rules: evacuate, messages: EVACUATE_MESSAGES },
   restore: { rules: restore, messages: RESTORE_MESSAGES },
   reboot: { rules: reboot, messages: REBOOT_MESSAGES },
+  'update-hosts': { rules: updateHosts, messages: UPDATE_HOSTS_MESSAGES },
   resync: { rules: resync, messages: RESYNC_MESSAGES },
   'renew-certificate': { rules: renewCertificate, messages: CERTIFICATE_MESSAGES },
   remove: { rules: remove, messages: REMOVE_MESSAGES },
@@ -76,6 +79,7 @@ export const PROCEDURE_REFUSALS = {
   ...RESTART_REFUSALS,
   ...HOLD_REFUSALS,
   ...EVACUATION_REFUSALS,
+  ...UPDATE_HOSTS_REFUSALS,
   ...RESYNC_REFUSALS,
   ...CERTIFICATE_REFUSALS,
   ...REMOVAL_REFUSALS,

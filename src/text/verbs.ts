@@ -24,6 +24,7 @@ export const VERBS = {
   resync: { base: 'resync', ongoing: 'resyncing', past: 'resynced' },
   run: { base: 'run', ongoing: 'running', past: 'ran' },
   start: { base: 'start', ongoing: 'starting', past: 'started' },
+  update: { base: 'update', ongoing: 'updating', past: 'updated' },
   upgrade: { base: 'upgrade', ongoing: 'upgrading', past: 'upgraded' },
 } as const satisfies Readonly<Record<string, VerbForms>>;
 

@@ -72,7 +72,7 @@ describe.each([
 
   test('staged files are left alone until the members allow their removal', async () => {
     open(access, withProgram(HEALTHY, program));
-    await retainStagedFiles(world.store, 'prod', 0);
+    await retainStagedFiles(world.store, { cluster: 'prod', type: 'upgrade' }, 0);
     await cleanUpStagedFiles(world.deps);
     expect(sent).toEqual([]);
     world.deps.clusters[0] = aCluster({ access: 'restricted' });

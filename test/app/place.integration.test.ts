@@ -7,7 +7,7 @@ import { createInbound } from '../../src/app/inbound/inbound.ts';
 import { formatCommandLine, type Command } from '../../src/app/parser/command-definition.ts';
 import { isMemberParam } from '../../src/app/parser/member-arguments.ts';
 import type { Fields } from '../../src/app/parser/parse-fields.ts';
-import { beginPreparation, endPreparation } from '../../src/app/upgrade/preparations.ts';
+import { beginPreparation, endPreparation } from '../../src/app/run/preparations.ts';
 import { requireClusterName, requireRunId } from '../../src/domain/common/ids.ts';
 import type { ClusterConfig } from '../../src/domain/observation/cluster-config.ts';
 import type { Run } from '../../src/domain/run/run.ts';

@@ -199,10 +199,10 @@ test('staging waits for a cleanup in progress, and no cleanup runs during stagin
     return [];
   };
   const deps = { ...world.deps, stager: { unstage } };
-  await retainStagedFiles(world.store, 'prod', 0);
+  await retainStagedFiles(world.store, { cluster: 'prod', type: 'upgrade' }, 0);
   await Promise.all([
     cleanUpStagedFiles(deps),
-    whileStaging(deps, 'prod', async () => {
+    whileStaging(deps, { cluster: 'prod', type: 'upgrade' }, async () => {
       await cleanUpStagedFiles(deps);
       order.push('staged');
     }),

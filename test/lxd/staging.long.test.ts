@@ -96,7 +96,7 @@ function runCall(root: FakeMemberRoot, call: MemberCall): StepResult {
 
 const stage = (root: FakeMemberRoot, revision = '33000'): StepResult => runCall(root, buildStageCall(revision));
 const progress = (root: FakeMemberRoot): StepResult => runCall(root, buildStagingProgressCall());
-const unstage = (root: FakeMemberRoot): StepResult => runCall(root, buildUnstageCall());
+const unstage = (root: FakeMemberRoot): StepResult => runCall(root, buildUnstageCall('upgrade'));
 
 function probe(root: FakeMemberRoot): MemberFacts {
   const frame = parseFrame(root.call(buildProbeCall({ nonce: 'nonce' })).stdout, 'nonce');

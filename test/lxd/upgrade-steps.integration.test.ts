@@ -390,7 +390,7 @@ describe('timer that unblocks snap store access', () => {
   test('is stopped when the files of a run that did not clean up are removed', () => {
     const root = createStagedMember();
     runStep(root, PREPARE);
-    expect(root.call(buildUnstageCall()).code).toBe(0);
+    expect(root.call(buildUnstageCall('upgrade')).code).toBe(0);
     expect([root.read('store'), root.has('timer')]).toEqual(['offline\n', false]);
   });
 
@@ -448,9 +448,9 @@ describe('channel, cohort and hold after an abort', () => {
     runStep(root, INSTALL);
     root.answer('curl.ready.code', '503');
     expect(runStep(root, CLEAN_UP)).toMatchObject({ status: 'done', values: { cohort: 'left' } });
-    expect(root.call(buildUnstageCall()).stdout.toString()).toContain('status=waiting');
+    expect(root.call(buildUnstageCall('upgrade')).stdout.toString()).toContain('status=waiting');
     root.put('change', 'none\n');
-    expect(root.call(buildUnstageCall()).stdout.toString()).toContain('status=already');
+    expect(root.call(buildUnstageCall('upgrade')).stdout.toString()).toContain('status=already');
     expect(callsContaining(root, '--cohort')).toEqual(['snap switch lxd --cohort=MSBz+a/1=']);
     expect(root.has('var/lib/lockstep/cohort')).toBe(false);
   });

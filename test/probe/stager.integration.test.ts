@@ -49,14 +49,14 @@ test.each([
 test('removes staged files with an outdated program, and the member logs the change', async () => {
   const { root, stager } = setUp('allow snap\n', withOtherCode);
   root.put(`${UPGRADE}/staged`, 'revision=33000\n');
-  expect(await stager.unstage(CLUSTER)).toEqual([]);
+  expect(await stager.unstage(CLUSTER, 'upgrade')).toEqual([]);
   expect([root.has(UPGRADE), root.journal()]).toEqual([false, ['unstage timeout=120']]);
 });
 
 test('reports that files remain on a member that does not allow their removal', async () => {
   const { root, stager } = setUp(null);
   root.put(`${UPGRADE}/staged`, 'revision=33000\n');
-  expect(await stager.unstage(CLUSTER)).toEqual(['m1']);
+  expect(await stager.unstage(CLUSTER, 'upgrade')).toEqual(['m1']);
   expect(root.has(UPGRADE)).toBe(true);
 });
 

@@ -346,10 +346,14 @@ describe('reboot', () => {
     expect(revalidatePlan(requirePlan(plan('reboot')), input, STEP_TYPES).kind).toBe('changed');
   });
 
-  test('with --needed, takes only the hosts that ask for a reboot', () => {
+  test('with --needed, plans every host conditionally, and refuses an immediate run if none is due', () => {
     const due = { facts: { isRebootRequired: true } };
     const state = { facts: { kernels: CURRENT_KERNEL }, members: { m1: due, m3: due } };
-    expect(listReboots(plan('reboot --needed', state))).toEqual(['m3', 'm1']);
+    expect(plan('reboot --needed', state).plan.operation.details.hosts).toMatchObject([
+      { member: 'm2', expected: 'no-reboot' },
+      { member: 'm3', expected: 'reboot' },
+      { member: 'm1', expected: 'reboot' },
+    ]);
     expect(listStages(plan('reboot m2 --needed', state))).toEqual(['nothing-to-do']);
   });
 
@@ -357,7 +361,7 @@ describe('reboot', () => {
     const members = { m1: { facts: { isRebootRequired: true } }, m2: { facts: { kernels: CURRENT_KERNEL } } };
     const { action, warnings } = describeImpact(plan('reboot --needed', { members }));
     expect([action, warnings]).toEqual([
-      expect.stringMatching(/No reboot needed on m2\.$/),
+      expect.stringMatching(/Due now: m1\.$/),
       [expect.stringMatching(/cannot tell .* m3/)],
     ]);
     expect(plan('reboot m2 m3 --needed', { members })).toMatchObject({

@@ -3,6 +3,7 @@
  * afterward. Each function runs inside the caller's transaction. A step can start only while its run is running, and
  * every step transition is validated.
  */
+import { isSkipped } from '../../domain/run/steps.ts';
 import type { MemberName, RunId } from '../../domain/common/ids.ts';
 import { err, ok, type Result } from '../../domain/common/result.ts';
 import { transitionStep } from '../../domain/run/run-machine.ts';
@@ -35,7 +36,8 @@ export function writeStepIntent(
 }
 
 export function writeStepOutcome(connection: Connection, change: StepChange): Run {
-  checkTransition(connection, change, change.state);
+  // A step can be skipped wherever it could start.
+  checkTransition(connection, change, isSkipped(change) ? 'started' : change.state);
   connection.run(
     `UPDATE step SET state = ?, ended_at = ?, exit_code = ?, note = NULL, says = ?, output = ?, taken_by = ?
       WHERE run = ? AND id = ? AND member = ?`,

@@ -4,16 +4,12 @@
  */
 import type { DoctorCheck } from '../../chat/views/doctor.ts';
 import type { CommandDoc } from '../../chat/views/help.ts';
-import type { MemberName, RunId } from '../../domain/common/ids.ts';
+import type { RunId } from '../../domain/common/ids.ts';
 import type { ClusterConfig, Member } from '../../domain/observation/cluster-config.ts';
 import type { ClusterObservation, MemberObservation } from '../../domain/observation/observation.ts';
 import type { ReleaseTable } from '../../domain/observation/release.ts';
-import type {
-  UpdateCheckResult,
-  ChannelHead,
-  ClientSession,
-  StagingStatus,
-} from '../../domain/observation/snap-updates.ts';
+import type { ChannelHead, UpdateCheckResult } from '../../domain/observation/snap-updates.ts';
+import type { Stager } from '../../ports/stager.ts';
 import type { LockOwnerArtifacts } from '../../domain/plan/take-over.ts';
 import type { Platform } from '../../domain/common/person.ts';
 import type { ResumeRequest } from '../../domain/run/manual-override.ts';
@@ -53,24 +49,6 @@ export interface UpdateReader {
   read(cluster: ClusterConfig, member: Member, stopping: AbortSignal): Promise<UpdateCheckResult>;
   /** Lists the current release of each snap channel for this member. The list is empty if the query fails. */
   channels(cluster: ClusterConfig, member: Member, stopping: AbortSignal): Promise<readonly ChannelHead[]>;
-}
-
-interface StageRequest {
-  readonly cluster: ClusterConfig;
-  readonly revisions: ReadonlyMap<MemberName, string>;
-  readonly onProgress: (progress: ReadonlyMap<MemberName, StagingStatus>) => void;
-}
-
-/**
- * Stages a snap revision on members. Failures of a member, snapd or the snap store are reported in the result, never as
- * a rejection.
- */
-interface Stager {
-  stage(request: StageRequest): Promise<ReadonlyMap<MemberName, StagingStatus>>;
-  /** Lists the open LXD client sessions on the reachable members. */
-  sessions(cluster: ClusterConfig): Promise<readonly ClientSession[]>;
-  /** Removes the snap files staged for an upgrade. Returns the members on which some files may remain. */
-  unstage(cluster: ClusterConfig): Promise<readonly MemberName[]>;
 }
 
 /** Controls the runs that this process executes. */

@@ -8,8 +8,10 @@ import { formatRefusedCommandTitle } from '../../messages/answers/refusal-titles
 import type { CommandContext } from '../context/command-context.ts';
 import { refuse } from '../context/error-replies.ts';
 import { listModeChoices } from './evacuation-mode.ts';
-import { checkBeforeProbe, requestPlan } from './request-plan.ts';
-import type { RunId } from '../../domain/common/ids.ts';
+import { checkBeforeProbe, type Planning, requestPlan } from './request-plan.ts';
+import { previewUpdates, stageUpdates } from './stage-updates.ts';
+import type { StagedUpdates } from '../../domain/plan/operations/host-updates.ts';
+import type { StrategyInput } from '../../procedures/shared/planner-context.ts';
 import { getRules } from '../../procedures/index.ts';
 import type { ProbeResult } from '../../planner/inconclusive.ts';
 import type { PlannerResult } from '../../planner/planner-result.ts';
@@ -32,7 +34,7 @@ export async function requestOperation<N extends Operation>(
   const refusalTitle = formatRefusedCommandTitle(request.name, cluster.name);
   const refusal = await checkBeforeProbe(ctx, cluster, options, request.name);
   if (refusal !== null) return refuse(ctx, refusalTitle, refusal);
-  await requestPlan(ctx, cluster, options, {
+  const buildPlanning = (updates?: StagedUpdates): Planning => ({
     operation: request.name,
     refusalTitle,
     // Routine work opens no incident, but joins an ongoing one if it ends with members online.
@@ -45,7 +47,19 @@ export async function requestOperation<N extends Operation>(
         : null;
     },
     listChoices: (result) => listModeChoices(result, request, options),
-    plan: (probed, run) => planRequestedOperation(ctx, cluster, request, probed, run),
+    plan: (probed, run) =>
+      planRequestedOperation(ctx, cluster, request, probed, {
+        run,
+        isScheduled: at !== null,
+        ...(updates && { updates }),
+      }),
+  });
+  if (request.name !== 'update-hosts') return requestPlan(ctx, cluster, options, buildPlanning());
+  const proceed = (updates: StagedUpdates): Promise<void> => requestPlan(ctx, cluster, options, buildPlanning(updates));
+  await requestPlan(ctx, cluster, options, {
+    ...buildPlanning(),
+    stage: (inspection) =>
+      (dryRun ? previewUpdates : stageUpdates)(ctx, { inspection, request, refusalTitle, proceed }),
   });
 }
 
@@ -55,7 +69,7 @@ export async function planRequestedOperation(
   cluster: ClusterConfig,
   request: OperationRequest,
   { observation, diagnosis }: ProbeResult,
-  run: RunId | null,
+  details: Pick<StrategyInput, 'run' | 'isScheduled' | 'updates'>,
 ): Promise<PlannerResult> {
   const reached = observation.members.filter(({ facts }) => facts !== null).map(({ member }) => member);
   const { needsMaintenanceFacts, needsRaftLogs } = getRules(request);
@@ -64,8 +78,8 @@ export async function planRequestedOperation(
       ? await deps.maintenance?.read(cluster, reached, request, { observation })
       : null) ?? [];
   const raftLogs = needsRaftLogs ? await deps.raftLogs?.read(cluster, reached) : undefined;
-  const settings = { cluster, releases: deps.releases, instances: 'keep', confirmStop: 'at-approval', run } as const;
+  const settings = { cluster, releases: deps.releases, instances: 'keep', confirmStop: 'at-approval' } as const;
   const host = deps.ownHost === undefined ? {} : { ownHost: deps.ownHost };
   const facts = { observation, diagnosis, maintenance, ...(raftLogs && { raftLogs }) };
-  return planOperation({ ...settings, ...host, ...facts }, request, STEP_TYPES);
+  return planOperation({ ...settings, ...details, ...host, ...facts }, request, STEP_TYPES);
 }

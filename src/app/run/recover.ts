@@ -116,7 +116,7 @@ async function planFirstStep(
   const { remediation, findings } = diagnose(probed.observation, ctx.deps.releases);
   const operation = findFirstStepOperation(remediation);
   if (operation === null) return null;
-  const planned = await planRequestedOperation(ctx, cluster, operation, probed, run);
+  const planned = await planRequestedOperation(ctx, cluster, operation, probed, { run });
   const needsRecovery = planned.kind === 'refusal' && planned.reasons.every(({ code }) => code === 'recover-first');
   return needsRecovery && findings.some(suggestsRecovery) ? null : planned;
 }

@@ -45,7 +45,7 @@ export interface PlanOptions {
   readonly dryRun: boolean;
 }
 
-interface Planning {
+export interface Planning {
   /** The requested operation. Absent for `recover`. */
   readonly operation?: Operation;
   readonly refusalTitle: string;
@@ -53,6 +53,8 @@ interface Planning {
   readonly plan: (probed: ProbeResult, run: RunId | null) => PlannerResult | Promise<PlannerResult>;
   /** Returns the commands between which a refused requester must choose. */
   readonly listChoices?: (result: PlannerResult) => readonly CommandButton[];
+  /** Takes over once the request is known to be possible, and requests the plan again with the files that it stages. */
+  readonly stage?: (inspection: ClusterInspection) => Promise<void>;
   /** Returns the incident that the run opens or joins, or null if the run gets its own card. */
   readonly findIncident: (diagnosis: Diagnosis, plan: Plan) => IncidentDetails | null | Promise<IncidentDetails | null>;
 }
@@ -101,6 +103,7 @@ export async function requestPlan(
   if (answer.kind === 'refusal') {
     return refusePlan(ctx, inspection, planning, answer.refusal, planning.listChoices?.(finalResult) ?? []);
   }
+  if (planning.stage !== undefined) return planning.stage(inspection);
   const plan =
     startsAt.value === null
       ? markRepair(answer.plan, inspection.diagnosis)

@@ -1,9 +1,11 @@
 /**
- * Tracks the files staged on members for an upgrade, and removes them after a rejection, expiry, abort, refused plan or
- * crash of Lockstep. They are removed only when no active run needs them and this process is not staging.
+ * Tracks the files staged on members for an upgrade or a host update, and removes them after a rejection, expiry, abort,
+ * refused plan or crash of Lockstep. They are removed only when no active run needs them and this process is not staging.
  */
 import * as z from 'zod';
 import type { ClusterName } from '../../domain/common/ids.ts';
+import { STAGING_TYPES, type StagingType } from '../../domain/common/operation-names.ts';
+import type { StepGroup } from '../../domain/plan/step-groups.ts';
 import { stagingInterruptedMessage } from '../../chat/views/staging.ts';
 import { OPEN_STATES } from '../../domain/run/run.ts';
 import { META_KEYS } from '../../ports/meta-keys.ts';
@@ -16,6 +18,14 @@ import type { ClusterConfig, Member } from '../../domain/observation/cluster-con
 
 type Deps = Pick<AppDeps, 'store' | 'clock' | 'clusters' | 'stager' | 'prober' | 'log' | 'chats'>;
 
+/** The files that the requests of one type stage on a cluster's members. */
+export interface StagedFiles {
+  readonly cluster: ClusterName;
+  readonly type: StagingType;
+}
+
+/** How long staged files are kept without a run, so that the operator can remove an obstacle and need not download again. */
+export const STAGED_RETENTION_MS = 30 * 60_000;
 /** Delay before staged files are cleaned up again on members that did not respond or do not allow it. */
 const RETRY_DELAY_MS = 10 * 60_000;
 
@@ -45,11 +55,11 @@ async function runExclusively<T>(store: object, cluster: ClusterName, work: () =
  */
 export function whileStaging<T>(
   { store }: Pick<Deps, 'store'>,
-  cluster: ClusterName,
+  files: StagedFiles,
   work: () => Promise<T>,
 ): Promise<T> {
-  return runExclusively(store, cluster, async () => {
-    await retainStagedFiles(store, cluster, 0);
+  return runExclusively(store, files.cluster, async () => {
+    await retainStagedFiles(store, files, 0);
     return work();
   });
 }
@@ -71,64 +81,74 @@ type CardLocation = z.infer<typeof CARD_LOCATION>;
  */
 export async function saveStagingCard(
   store: Pick<Store, 'setMeta'>,
-  cluster: ClusterName,
+  files: StagedFiles,
   location: CardLocation | null,
 ): Promise<void> {
-  await store.setMeta(META_KEYS.stagingCard(cluster), location === null ? CLEARED : JSON.stringify(location));
+  await store.setMeta(getKeys(files).card, location === null ? CLEARED : JSON.stringify(location));
 }
 
-async function finalizeOrphanedCard({ store, chats }: Deps, cluster: ClusterName): Promise<void> {
-  const location = CARD_LOCATION.safeParse(parseJson(await store.getMeta(META_KEYS.stagingCard(cluster))));
+async function finalizeOrphanedCard({ store, chats }: Deps, files: StagedFiles): Promise<void> {
+  const location = CARD_LOCATION.safeParse(parseJson(await store.getMeta(getKeys(files).card)));
   if (!location.success) return;
   const { address, id } = location.data;
-  const rendered = { message: stagingInterruptedMessage(cluster), data: null };
+  const rendered = { message: stagingInterruptedMessage(files.cluster, files.type), data: null };
   const delivery = await chats.get(address.platform)?.edit(address, id, rendered);
-  if (delivery?.kind !== 'retry') await saveStagingCard(store, cluster, null);
+  if (delivery?.kind !== 'retry') await saveStagingCard(store, files, null);
 }
 
 /**
- * Keeps a cluster's staged files until `until` (ms since the epoch), so that a repeated upgrade request can reuse them.
+ * Keeps a cluster's staged files until `until` (ms since the epoch), so that a repeated request can reuse them.
  */
 export async function retainStagedFiles(
   store: Pick<Store, 'setMeta'>,
-  cluster: ClusterName,
+  files: StagedFiles,
   until: number,
 ): Promise<void> {
-  await store.setMeta(META_KEYS.stagedUntil(cluster), String(until));
+  await store.setMeta(getKeys(files).until, String(until));
 }
 
 /** Removes staged files that are not needed anymore. Safe to call at any time and as often as needed. */
 export async function cleanUpStagedFiles(deps: Deps): Promise<void> {
   for (const cluster of deps.clusters) {
     if (getOperations(deps.store).has(cluster.name)) continue;
-    await runExclusively(deps.store, cluster.name, () => cleanUpCluster(deps, cluster));
+    await runExclusively(deps.store, cluster.name, async () => {
+      for (const type of STAGING_TYPES) await cleanUpCluster(deps, cluster, type);
+    });
   }
 }
 
-async function cleanUpCluster(deps: Deps, cluster: ClusterConfig): Promise<void> {
+async function cleanUpCluster(deps: Deps, cluster: ClusterConfig, type: StagingType): Promise<void> {
   const { store, clock, stager, log } = deps;
-  const until = await store.getMeta(META_KEYS.stagedUntil(cluster.name));
+  const files = { cluster: cluster.name, type };
+  const until = await store.getMeta(getKeys(files).until);
   if (stager === undefined || until === null || until === CLEARED || clock.nowMs() < Number(until)) return;
   const open = await store.listRuns({ cluster: cluster.name, states: OPEN_STATES });
-  if (open.some(({ strategy }) => strategy === 'upgrade')) return;
-  await finalizeOrphanedCard(deps, cluster.name);
-  const members = await listPermittedMembers(deps, cluster);
+  if (open.some(({ strategy }) => strategy === type)) return;
+  await finalizeOrphanedCard(deps, files);
+  const members = await listPermittedMembers(deps, cluster, type === 'upgrade' ? 'snap' : 'packages');
   const skipped = cluster.members.filter((member) => !members.includes(member)).map(({ name }) => name);
-  const remaining = [...skipped, ...(members.length === 0 ? [] : await stager.unstage({ ...cluster, members }))];
+  const remaining = [...skipped, ...(members.length === 0 ? [] : await stager.unstage({ ...cluster, members }, type))];
   if (remaining.length > 0)
     log.info('staged files remain on some members; will retry', { cluster: cluster.name, left: remaining.join(', ') });
-  await store.setMeta(
-    META_KEYS.stagedUntil(cluster.name),
-    remaining.length === 0 ? CLEARED : String(clock.nowMs() + RETRY_DELAY_MS),
-  );
+  await store.setMeta(getKeys(files).until, remaining.length === 0 ? CLEARED : String(clock.nowMs() + RETRY_DELAY_MS));
 }
 
 /** Returns the members that would accept the removal of staged files. Their access may have changed since staging. */
-async function listPermittedMembers({ prober }: Deps, cluster: ClusterConfig): Promise<readonly Member[]> {
+async function listPermittedMembers(
+  { prober }: Deps,
+  cluster: ClusterConfig,
+  group: StepGroup,
+): Promise<readonly Member[]> {
   if (cluster.ssh.access === 'shell') return cluster.members;
   if (cluster.ssh.access === 'read-only') return [];
   const { members } = await prober.probe(cluster);
-  return cluster.members.filter(({ name }) => members.some((one) => one.member === name && acceptsGroup(one, 'snap')));
+  return cluster.members.filter(({ name }) => members.some((one) => one.member === name && acceptsGroup(one, group)));
+}
+
+function getKeys({ cluster, type }: StagedFiles): { readonly until: string; readonly card: string } {
+  return type === 'upgrade'
+    ? { until: META_KEYS.stagedUntil(cluster), card: META_KEYS.stagingCard(cluster) }
+    : { until: META_KEYS.updatesStagedUntil(cluster), card: META_KEYS.updatesStagingCard(cluster) };
 }
 
 const CLEARED = '';

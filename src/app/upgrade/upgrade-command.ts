@@ -2,11 +2,10 @@
  * Implements `upgrade`: probes the cluster, stages the same version on every member, probes again to inspect its
  * binary, and submits a plan for approval. None of these steps changes the running LXD.
  */
-import { abortedMessage, previewMessage, stagedMessage, stagingMessage } from '../../chat/views/staging.ts';
+import { previewMessage, stagedMessage, stagingMessage } from '../../chat/views/staging.ts';
 import { listStaleEntries } from '../../domain/diagnosis/health.ts';
 import type { RefusalCode } from '../../domain/finding/refusal-codes.ts';
 import { type MemberName, requireRunId, type RunId } from '../../domain/common/ids.ts';
-import { lxdCommand } from '../../domain/common/rich-text.ts';
 import type { UpgradePreviewData } from '../../json/data.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import { getPackaging, type Packaging } from '../../domain/observation/packaging.ts';
@@ -28,10 +27,8 @@ import {
   formatUpgradeTargetHint,
   formatUpgradeTargetError,
 } from '../../messages/answers/upgrade.ts';
-import { STAGING_CARD } from '../../messages/cards/staging.ts';
 import { formatPlannerResult } from '../../messages/planner-result.ts';
 import { clockTime } from '../../text/time.ts';
-import { raceWithAbort } from '../../ports/abortable.ts';
 import type { RenderedMessage } from '../../ports/chat.ts';
 import { requireCluster } from '../context/cluster-lookup.ts';
 import type { CommandContext } from '../context/command-context.ts';
@@ -42,16 +39,15 @@ import { quoteIfNeeded } from '../parser/command-definition.ts';
 import { submitForApproval } from '../run/draft.ts';
 import { repeatStartTime, resolveStartTime } from '../run/start-time.ts';
 import { checkBeforeProbe } from '../run/request-plan.ts';
-import { saveStagingCard, retainStagedFiles, cleanUpStagedFiles, whileStaging } from '../staged-snaps/cleanup.ts';
+import { saveStagingCard, retainStagedFiles, STAGED_RETENTION_MS, whileStaging } from '../staged-snaps/cleanup.ts';
 import { inspectCluster, type ClusterInspection } from '../status/inspect-cluster.ts';
 import { planningPolicy, probeCluster } from '../status/probe-cluster.ts';
-import { buildCommandActions } from '../button-tokens/command-button.ts';
 import { chooseTracking, type Tracking } from './choose-channel.ts';
 import { choosePackageTarget } from './choose-package.ts';
 import { chooseTarget, type UpgradeCandidates, type UpgradeTarget } from './choose-revision.ts';
 import { fetchListedVersions, fetchUpgradeCandidates } from './fetch-candidates.ts';
-import { beginPreparation, endPreparation } from './preparations.ts';
-import { createProgressCard } from './progress-card.ts';
+import { buildAbortActions, endPreparation, renderAborted, runPreparation } from '../run/preparations.ts';
+import { createProgressCard } from '../run/progress-card.ts';
 import { loadRolloutContext } from './rollout-context.ts';
 import { findSourceRefusal, findStagingRefusal, selectStagedVersion } from './staging-refusal.ts';
 import { shortVersion } from '../../text/grammar.ts';
@@ -65,12 +61,6 @@ export interface UpgradeRequest {
   readonly reason: string | null;
 }
 
-/**
- * How long staged files are kept after staging fails on a member, so that the operator can fix it and retry without
- * downloading again.
- */
-const STAGED_RETENTION_MS = 30 * 60_000;
-
 /** Number of earlier successful runs to search for a comparable one, from which the upgrade's downtime is predicted. */
 const MAX_HISTORY_RUNS = 50;
 
@@ -80,32 +70,9 @@ export async function upgrade(ctx: CommandContext, cluster: ClusterConfig, reque
   if (refusal !== null) return refuse(ctx, formatRefusalTitle(cluster), refusal);
   const startsAt = resolveStartTime({ cluster, at: request.at, now: deps.clock.nowMs() });
   if (!startsAt.ok) return ctx.replyPrivately(startsAt.error);
-  const aborted = beginPreparation(deps, cluster.name);
-  if (aborted === null) {
-    const reason = { code: 'run-active', text: STAGING_CARD.already(cluster.name) } as const;
-    return refuse(ctx, formatRefusalTitle(cluster), buildClusterRefusal(cluster, [reason], lxdCommand('runs')));
-  }
-  const preparing = prepareAndCleanUp(ctx, cluster, { ...request, startsAt: startsAt.value, aborted });
-  if (ctx.address.platform !== 'console') return preparing;
-  // The console handles one line at a time. Return to the prompt when the user stops waiting, so that they can type
-  // `abort`.
-  preparing.catch((cause: unknown) => {
-    if (ctx.detached.aborted) deps.log.error('upgrade preparation failed', { cluster: cluster.name }, cause);
-  });
-  await raceWithAbort(preparing, ctx.detached);
-}
-
-async function prepareAndCleanUp(
-  ctx: CommandContext,
-  cluster: ClusterConfig,
-  request: PreparationRequest,
-): Promise<void> {
-  try {
-    await prepare(ctx, cluster, request);
-  } finally {
-    endPreparation(ctx.deps, cluster.name, request.aborted);
-    await cleanUpStagedFiles(ctx.deps);
-  }
+  await runPreparation(ctx, cluster, formatRefusalTitle(cluster), (aborted) =>
+    prepare(ctx, cluster, { ...request, startsAt: startsAt.value, aborted }),
+  );
 }
 
 /** Implements `--dry-run`: shows what can be determined without downloading the snap. */
@@ -174,8 +141,9 @@ interface UpgradeChoice {
 async function prepare(ctx: CommandContext, cluster: ClusterConfig, request: PreparationRequest): Promise<void> {
   const chosen = await chooseUpgrade(ctx, cluster, { to: request.to, isDryRun: false });
   if (chosen === null) return;
-  await whileStaging(ctx.deps, cluster.name, () => stageAndPlan(ctx, cluster, chosen, request));
-  await saveStagingCard(ctx.deps.store, cluster.name, null);
+  const files = { cluster: cluster.name, type: 'upgrade' } as const;
+  await whileStaging(ctx.deps, files, () => stageAndPlan(ctx, cluster, chosen, request));
+  await saveStagingCard(ctx.deps.store, files, null);
 }
 
 /** Probes the cluster and chooses the target. Returns null after replying with a refusal. */
@@ -295,15 +263,22 @@ async function stageAndPlan(
   const { deps, address } = ctx;
   const { cluster } = inspection;
   const { startsAt, reason, aborted } = request;
-  const card = createProgressCard(ctx, inspection, (id) => saveStagingCard(deps.store, cluster.name, { address, id }));
-  const endAborted = (): Promise<void> => card.end(renderAborted(cluster, String(aborted.reason)));
+  const files = { cluster: cluster.name, type: 'upgrade' } as const;
+  const card = createProgressCard(ctx, inspection, (id) => saveStagingCard(deps.store, files, { address, id }));
+  const endAborted = (): Promise<void> =>
+    card.end(
+      renderAborted(cluster, aborted, {
+        refusalTitle: formatRefusalTitle(cluster),
+        command: `upgrade ${cluster.name}`,
+      }),
+    );
   const targetLabel = formatTarget(target, getPackaging(inspection.diagnosis));
   const buildView = (progress: ReadonlyMap<MemberName, StagingStatus>) => ({
     cluster: cluster.name,
     target: targetLabel,
     progress,
   });
-  const actions = buildCommandActions(deps.tokenKey, [{ label: 'Abort', line: `abort --staging ${cluster.name}` }]);
+  const actions = buildAbortActions(deps, cluster.name);
   const onProgress = (progress: ReadonlyMap<MemberName, StagingStatus>): void => {
     card.show({ message: stagingMessage(buildView(progress), actions), data: null, interim: true });
   };
@@ -314,7 +289,7 @@ async function stageAndPlan(
   const requested = request.to === null ? null : (target.requestedChannel ?? target.to);
   const failed = findStagingRefusal(inspection, staged, requested);
   if (failed !== null) {
-    await retainStagedFiles(deps.store, cluster.name, deps.clock.nowMs() + STAGED_RETENTION_MS);
+    await retainStagedFiles(deps.store, files, deps.clock.nowMs() + STAGED_RETENTION_MS);
     return refusePlan(ctx, cluster, failed, card.end, findDirection(inspection, target.version));
   }
   const version = selectStagedVersion(staged, requested);
@@ -360,14 +335,6 @@ async function stageAndPlan(
     },
     refusalTitle: formatRefusalTitle(cluster, direction),
   });
-}
-
-/** The data is a refusal, so that a script can tell that no plan was made. */
-function renderAborted(cluster: ClusterConfig, by: string): RenderedMessage {
-  const message = abortedMessage(cluster.name, by);
-  const reason = { code: 'not-staged', text: message.summary } as const;
-  const refusal = buildClusterRefusal(cluster, [reason], lxdCommand(`upgrade ${cluster.name}`));
-  return { ...renderRefusal(formatRefusalTitle(cluster), refusal), message };
 }
 
 async function planStaged(

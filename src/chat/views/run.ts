@@ -3,6 +3,7 @@
  */
 import { toDisplayName } from '../../domain/common/person.ts';
 import { assertNever } from '../../domain/common/assert-never.ts';
+import { isHostMaintenance } from '../../domain/common/operation-names.ts';
 import { capitalizeRichText } from '../../domain/common/rich-text.ts';
 import type { RunData, RunsData } from '../../json/data.ts';
 import { requiresBreakGlass, readProcedure } from '../../domain/plan/plan.ts';
@@ -18,7 +19,13 @@ import {
   type Run,
   type RunState,
 } from '../../domain/run/run.ts';
-import { isDaemonBack, listStageRecords, getWorstStepState } from '../../domain/run/steps.ts';
+import {
+  isDaemonBack,
+  isSkipped,
+  listAffectedMembers,
+  listStageRecords,
+  getWorstStepState,
+} from '../../domain/run/steps.ts';
 import {
   formatRunHeadline,
   formatStageMembers,
@@ -33,7 +40,7 @@ import { measuredDowntime, measuredWait } from '../../domain/run/downtime.ts';
 import { buildReplanCommand, formatRunState, STEP_LABELS, formatStrategySummary } from '../../messages/cards/values.ts';
 import { isoTime, clockTime, formatDuration, formatElapsed } from '../../text/time.ts';
 import { listTruncated, quoteOutput, splitSentences } from '../../text/grammar.ts';
-import { formatHostProgress, HOST_PROGRESS_COLUMNS } from '../../procedures/reboot/messages.ts';
+import { formatHostProgress, HOST_PROGRESS_COLUMNS } from '../../procedures/shared/host-messages.ts';
 import { formatStageTitle } from '../../messages/plans/stages.ts';
 import { formatRunNow } from '../../messages/cards/run-now.ts';
 import { formatStepNote } from '../../messages/runs/step.ts';
@@ -180,7 +187,7 @@ function outcomeBlocks(run: Run, now: number): readonly Block[] {
   const took = formatRunDuration(run, now);
   // A removal and a restore can start instances without stopping any.
   const isUntouched =
-    run.plan.instancesStopped === 0 &&
+    (run.plan.instancesStopped === 0 || hasRebootedNothing(run)) &&
     run.strategy !== 'remove' &&
     run.strategy !== 'restore' &&
     (run.explanation ?? []).every((event) => event.code === 'not-in-step');
@@ -194,6 +201,10 @@ function outcomeBlocks(run: Run, now: number): readonly Block[] {
   // After a rollback the card names two runs, so it says which one the summary is about.
   const label = run.state === 'rolled-back' ? RUN_CARD.originalRun() : '';
   return parts.length === 0 ? [] : [text(`${label}${parts.join(' ')}`)];
+}
+
+function hasRebootedNothing(run: Run): boolean {
+  return isHostMaintenance(run.strategy) && listAffectedMembers(run, 'reboot').length === 0;
 }
 
 function footerNote(run: Run): Block {
@@ -228,7 +239,7 @@ export function runDetailMessage(run: Run, now: number, prunedAt: number | null 
     return output === '' ? [] : [code(output, RUN_CARD.output(step.id, step.member))];
   });
   const notes = run.steps.flatMap((step) =>
-    step.note === null || (step.state === 'done' && step.note.code === 'answer')
+    step.note === null || isSkipped(step) || (step.state === 'done' && step.note.code === 'answer')
       ? []
       : [note(RUN_CARD.stepNote(step.id, step.member, formatStepNote(step.note, pkg)))],
   );
@@ -358,7 +369,7 @@ function resultBlocks(run: Run): readonly Block[] {
   if (run.state !== 'succeeded' && run.state !== 'accepted') return [];
   const procedure = readAchievedProcedure(run);
   const result = getMessages(procedure).result?.(procedure, run.steps, getPackaging(run.plan));
-  return result === undefined ? [] : [text(result)];
+  return (result ?? '').split('\n').flatMap((line) => (line === '' ? [] : [text(line)]));
 }
 
 function getStateTone(state: RunState): Tone {
@@ -395,7 +406,7 @@ function stepsTable(run: Run): Block {
     run.plan.stages.map((stage, index) => {
       const steps = listStageRecords(run, stage);
       return [
-        STEP_LABELS[getWorstStepState(steps)].slice(0, 1),
+        steps.some(isSkipped) ? '–' : STEP_LABELS[getWorstStepState(steps)].slice(0, 1),
         `${index + 1}. ${formatStageTitle(run.plan, stage, pkg)}`,
         formatStageMembers(steps),
       ];

@@ -3,6 +3,8 @@
  * because a plan or a refusal follows it.
  */
 import type { MemberName } from '../../domain/common/ids.ts';
+import type { StagingType } from '../../domain/common/operation-names.ts';
+import type { StagedUpdates } from '../../domain/plan/operations/host-updates.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
 import type { StagingStatus } from '../../domain/observation/snap-updates.ts';
 import { fields, heading, message, nextCommand, note, text } from '../build.ts';
@@ -18,12 +20,15 @@ export interface StagingView {
   /** The name of the target build, such as `LXD 5.21.7` or `revision 32455`. */
   readonly target: string;
   readonly progress: ReadonlyMap<MemberName, StagingStatus>;
+  /** What staging does, if it is not for an upgrade. */
+  readonly note?: string;
 }
 
 const BAR_CELLS = 10;
 const MB = 1_000_000;
 
-export function stagingMessage({ cluster, target, progress }: StagingView, actions: readonly Action[] = []): Message {
+export function stagingMessage(view: StagingView, actions: readonly Action[] = []): Message {
+  const { cluster, target, progress } = view;
   const all = [...progress.values()];
   const ready = all.filter(({ kind }) => kind === 'ready').length;
   const title = STAGING_CARD.title(cluster, target, ready, all.length);
@@ -39,7 +44,7 @@ export function stagingMessage({ cluster, target, progress }: StagingView, actio
     [
       heading(title),
       text(`${'▓'.repeat(cells)}${'░'.repeat(BAR_CELLS - cells)}${size}`),
-      note(STAGING_CARD.harmless()),
+      note(view.note ?? STAGING_CARD.harmless()),
     ],
     actions,
   );
@@ -56,15 +61,21 @@ export function stagedMessage({ cluster, target, progress }: StagingView): Messa
   return message(summary, 'neutral', []);
 }
 
-/** Replaces the progress card if Lockstep stopped or failed during staging. */
-export function stagingInterruptedMessage(cluster: string): Message {
-  const summary = STAGING_CARD.interrupted(cluster);
-  return message(summary, 'warning', [text(summary), nextCommand(`upgrade ${cluster}`)]);
+/** The same for `update-hosts`, which may be followed by a refusal. A dry run has only `read` the packages' names. */
+export function stagedUpdatesMessage(cluster: string, updates: StagedUpdates, done: 'staged' | 'read'): Message {
+  const ready = [...updates.values()].filter(({ ok }) => ok).length;
+  return message(STAGING_CARD.updatesReady(cluster, done, ready, plural(updates.size, 'member')), 'neutral', []);
 }
 
-export function abortedMessage(cluster: string, by: string): Message {
+/** Replaces the progress card if Lockstep stopped or failed during staging. */
+export function stagingInterruptedMessage(cluster: string, type: StagingType): Message {
+  const summary = STAGING_CARD.interrupted(cluster);
+  return message(summary, 'warning', [text(summary), nextCommand(`${type} ${cluster}`)]);
+}
+
+export function abortedMessage(cluster: string, by: string, command: string): Message {
   const summary = STAGING_CARD.aborted(cluster, by);
-  return message(summary, 'warning', [text(summary), nextCommand(`upgrade ${cluster}`)]);
+  return message(summary, 'warning', [text(summary), nextCommand(command)]);
 }
 
 /** Builds the card for `upgrade --dry-run`. `line` is the command that starts the real upgrade. */

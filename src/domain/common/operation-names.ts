@@ -12,6 +12,7 @@ export const OPERATIONS = [
   'evacuate',
   'restore',
   'reboot',
+  'update-hosts',
   // Disaster recovery
   'resync',
   'renew-certificate',
@@ -38,6 +39,7 @@ const DECLARES_DEAD: Readonly<Record<Operation, boolean>> = {
   evacuate: false,
   restore: false,
   reboot: false,
+  'update-hosts': false,
   resync: false,
   'renew-certificate': false,
   remove: true,
@@ -51,5 +53,13 @@ export function declaresDead(type: string): boolean {
 
 /** Whether runs of this type go through the hosts one at a time, and may reboot them. */
 export function isHostMaintenance(type: string | undefined): boolean {
-  return type === 'reboot';
+  return type === 'reboot' || type === 'update-hosts';
+}
+
+export const STAGING_TYPES = ['upgrade', 'update-hosts'] as const;
+/** The run types whose request downloads files to the members before it is planned. */
+export type StagingType = (typeof STAGING_TYPES)[number];
+
+export function stagesFiles(type: string): type is StagingType {
+  return STAGING_TYPES.some((each) => each === type);
 }

@@ -84,5 +84,6 @@ export const REFUSAL_CODES = [
   'member-unresponsive',
   'choice-required',
   'evacuation-running',
+  'site-check-unusable',
 ] as const;
 export type RefusalCode = (typeof REFUSAL_CODES)[number];

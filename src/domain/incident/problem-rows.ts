@@ -7,7 +7,7 @@ import { isOnlyLossOfSight } from '../problems/sightings.ts';
 import { type Candidate, explains, isSymptom } from '../problems/symptoms.ts';
 import type { Run, StepRecord } from '../run/run.ts';
 import { getStepTraits } from '../run/step-traits.ts';
-import { getStepKind } from '../run/steps.ts';
+import { getStepKind, isSkipped } from '../run/steps.ts';
 import { MINUTE_MS } from '../time/units.ts';
 import {
   getLastingTitle,
@@ -199,8 +199,8 @@ export function chooseIncidentTitle(incident: TrackedIncident, memberCount: numb
   return worst?.title ?? incident.title;
 }
 
-function isDoneByLockstep({ state, takenBy }: StepRecord): boolean {
-  return state === 'done' && takenBy === undefined;
+function isDoneByLockstep(record: StepRecord): boolean {
+  return record.state === 'done' && record.takenBy === undefined && !isSkipped(record);
 }
 
 /** A daemon that a step has started is heard by the others within this time. */

@@ -151,6 +151,15 @@ export interface PoolVolumes {
   readonly volumes: readonly VolumeSize[];
 }
 
+export const SITE_CHECK_NAMES = ['before-stop', 'after-start'] as const;
+export type SiteCheckName = (typeof SITE_CHECK_NAMES)[number];
+
+/** An executable of the site's own. `unprotected`: a user other than root could change it. */
+export interface SiteCheck {
+  readonly name: SiteCheckName;
+  readonly state: 'ready' | 'unprotected' | 'not-executable';
+}
+
 export interface MaintenanceFacts {
   readonly bootId: string | null;
   /** The programs that hold a blocking shutdown inhibitor lock. Absent if there are none. Untrusted member output. */
@@ -159,6 +168,8 @@ export interface MaintenanceFacts {
   readonly inhibitorsError?: string;
   /** The host's services that still run a replaced library or program. Absent if there are none. Untrusted member output. */
   readonly outdatedServices?: readonly string[];
+  /** Absent if the member has none. */
+  readonly siteChecks?: readonly SiteCheck[];
   /** The names of the cluster's links to other clusters. Absent if LXD was not asked. Untrusted member output. */
   readonly clusterLinks?: readonly string[];
   /** The operations on this member, in all projects. */

@@ -15,8 +15,9 @@ export type StagingStatus =
       readonly sha256: string;
       readonly sourceFailure?: StagingRefusal;
     }
-  | StagingRefusal
-  | { readonly kind: 'no-answer'; readonly text: string };
+  | StagingFailure;
+
+export type StagingFailure = StagingRefusal | { readonly kind: 'no-answer'; readonly text: string };
 
 /** The staging script refused with a reason code, such as `disk-low`, and related values. */
 interface StagingRefusal {

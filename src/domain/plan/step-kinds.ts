@@ -1,6 +1,7 @@
 /** Every kind of step, with its parameters. Both are stored in plans and covered by the approval digest. */
 import type { MemberName, RunId } from '../common/ids.ts';
 import type { StopScope } from '../maintenance/stop-results.ts';
+import type { SiteCheckName } from '../observation/maintenance-facts.ts';
 import type { CertificateStepParams } from './operations/certificate-steps.ts';
 import type { RemovalStepParams } from './operations/removal-steps.ts';
 
@@ -138,8 +139,19 @@ export type StepParams =
    * `isInService`, the request is sent although the member is not evacuated.
    */
   | { readonly kind: 'restore'; readonly run: RunId; readonly waitS: number; readonly isInService?: true }
-  /** Reboot the evacuated host if its boot ID is still `bootId`, and wait up to `waitS` for another one. */
-  | { readonly kind: 'reboot'; readonly run: RunId; readonly bootId: string; readonly waitS: number }
+  /** Check that the staged host updates are those with this `hashPackageList`. */
+  | { readonly kind: 'verify-updates'; readonly sha256: string }
+  /** Install them while the instances keep running, and wait up to `waitS` for apt. */
+  | { readonly kind: 'install-updates'; readonly run: RunId; readonly sha256: string; readonly waitS: number }
+  /** Count the updates that are still pending, and remove the staged ones. */
+  | { readonly kind: 'tidy-updates' }
+  /** Call the site's own executable of this name, and kill it after `waitS`. */
+  | { readonly kind: 'site-check'; readonly run: RunId; readonly name: SiteCheckName; readonly waitS: number }
+  /**
+   * Reboot the evacuated host once, and wait up to `waitS` for another boot ID. With `bootId`, a host that has rebooted
+   * since the plan is not rebooted again.
+   */
+  | { readonly kind: 'reboot'; readonly run: RunId; readonly bootId?: string; readonly waitS: number }
   /** Wait up to `waitS` after a reboot until LXD is ready with this revision, its storage pools and its networks. */
   | {
       readonly kind: 'await-online';

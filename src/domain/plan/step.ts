@@ -52,6 +52,8 @@ export interface PlanStage {
    */
   readonly after?: 'verify';
   readonly gate?: StageGate;
+  /** The stage is skipped unless a reboot is due on one of these members. See `run/skipped-stages.ts`. */
+  readonly ifRebootDue?: readonly MemberName[];
 }
 
 /** A plan step as it is approved and sent. */

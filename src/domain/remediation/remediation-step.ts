@@ -1,4 +1,5 @@
 /** One step of a cluster's remediation list. `src/advice` builds and orders the list. */
+import { isHostMaintenance } from '../common/operation-names.ts';
 import type { MemberName } from '../common/ids.ts';
 import { declaresDead } from '../common/operation-names.ts';
 import { type FindingKind, getFindingTraits } from '../finding/finding-kinds.ts';
@@ -129,7 +130,7 @@ export function repairsInfrastructure({ action, findings }: RemediationStep, run
   // The hosts that a run declares dead must stay off and disconnected.
   if (declaresDead(run.strategy)) return false;
   if (action === 'open-cluster-port') return true;
-  if (action === 'reach-host') return run.strategy !== 'reboot' && findings.some(showsLostHost);
+  if (action === 'reach-host') return !isHostMaintenance(run.strategy) && findings.some(showsLostHost);
   return run.isPaused && (HOST_REPAIRS.has(action) || findings.some(({ kind }) => kind === 'space-low'));
 }
 

@@ -1,39 +1,83 @@
 /** Derives from the step records where each member stands in an evacuation, a restore or a rolling reboot. */
 import { toProcessName } from '../cluster/instances.ts';
-import type { MemberName } from '../common/ids.ts';
+import { type MemberName, memberNames } from '../common/ids.ts';
 import type { InstanceFate } from '../maintenance/stop-results.ts';
 import type { StepKind } from '../plan/step-kinds.ts';
 import type { RunEvent } from '../timeline/event-payloads.ts';
 import type { Run, StepState } from './run.ts';
-import { getWorstStepState, listRunSteps, mayHaveRun, type RunStep } from './steps.ts';
+import {
+  getWorstStepState,
+  listAffectedMembers,
+  listRunSteps,
+  mayHaveRun,
+  mayHaveTakenEffect,
+  type RunStep,
+} from './steps.ts';
 
 export interface HostProgress {
   readonly member: MemberName;
   /** The first step for this member that is not done. Null if all are, or if the member's turn has not come. */
   readonly step: StepKind | null;
   readonly state: StepState;
+  readonly isUpdated: boolean;
+  readonly isRebooted: boolean;
 }
 
-const CLUSTER_STEPS: ReadonlySet<StepKind> = new Set(['hold-refreshes', 'release-hold', 'healing-off', 'healing-back']);
+const CLUSTER_STEPS: ReadonlySet<StepKind> = new Set([
+  'hold-refreshes',
+  'release-hold',
+  'healing-off',
+  'healing-back',
+  'verify-updates',
+  'tidy-updates',
+]);
 
-/** Lists the hosts that the run reboots, in the order of the plan. */
+/** Lists the hosts that the run may reboot, in the order of the plan. */
 export function listHostProgress(run: Run): readonly HostProgress[] {
   const steps = listRunSteps(run);
   const current = steps.find(({ record }) => record.state !== 'done');
-  return steps
-    .filter(({ call }) => call.kind === 'reboot')
-    .map(({ member }) => {
-      const open = steps.filter((step) => getSubject(step) === member && step.record.state !== 'done');
-      if (open.length === 0) return { member, step: null, state: 'done' };
-      if (current === undefined || !open.includes(current)) return { member, step: null, state: 'pending' };
-      const records = open.filter(({ stage }) => stage === current.stage).map(({ record }) => record);
-      return { member, step: current.call.kind, state: getWorstStepState(records) };
-    });
+  const hosts = run.plan.stages.flatMap((stage) => stage.steps).filter(({ call }) => call.kind === 'reboot');
+  return hosts.map(({ member }) => {
+    const own = steps.filter((step) => getSubject(step) === member);
+    const isDone = (kind: StepKind): boolean =>
+      own.some(({ call, record }) => call.kind === kind && record.state === 'done');
+    const host = { member, isUpdated: isDone('install-updates'), isRebooted: isDone('reboot') };
+    const open = own.filter(({ record }) => record.state !== 'done');
+    if (open.length === 0) return { ...host, step: null, state: 'done' };
+    if (current === undefined || !open.includes(current)) return { ...host, step: null, state: 'pending' };
+    const records = open.filter(({ stage }) => stage === current.stage).map(({ record }) => record);
+    return { ...host, step: current.call.kind, state: getWorstStepState(records) };
+  });
 }
 
 function getSubject({ call, member }: RunStep): MemberName | null {
   if (CLUSTER_STEPS.has(call.kind)) return null;
   return call.kind === 'await-peer' ? call.peer : member;
+}
+
+/** Reports installed updates, and site checks that have prepared a stop which has not followed. */
+export function listHostChanges(run: Run, { isEnding }: { readonly isEnding: boolean }): readonly RunEvent[] {
+  const sent = listRunSteps(run).filter(({ record }) => mayHaveTakenEffect(record));
+  const installs = sent.filter(({ call }) => call.kind === 'install-updates');
+  const evacuated = listAffectedMembers(run, 'evacuate');
+  const prepared = sent.filter(
+    ({ call, member }) => call.kind === 'site-check' && call.name === 'before-stop' && !evacuated.includes(member),
+  );
+  const changes = [
+    ['updates-unfinished', installs.filter(({ record }) => record.state !== 'done')],
+    // Until the run ends, the table of hosts shows these.
+    ['updated', isEnding ? installs.filter(({ record }) => record.state === 'done') : []],
+    ['site-check', isEnding ? prepared : []],
+  ] as const;
+  return changes
+    .filter(([, steps]) => steps.length > 0)
+    .map(([change, steps]) => ({
+      code: 'left-changed',
+      change,
+      members: memberNames(steps),
+      isSure: true,
+      detail: run.id,
+    }));
 }
 
 /** Reports hosts that may be down, members that are evacuated, and Ceph flags that the run has set. */

@@ -1,13 +1,16 @@
 /** Compares what a plan says about each instance with the members' processes and the cluster's records. */
 import { createStateReader } from '../cluster/instance-state.ts';
 import { groupCopies, readPlacement, toProcessName } from '../cluster/instances.ts';
-import { memberNames } from '../common/ids.ts';
+import { type MemberName, memberNames } from '../common/ids.ts';
 import type { RunEvent } from '../timeline/event-payloads.ts';
 import type { PlannedProcedure } from '../plan/operations/requests.ts';
 import type { InstanceFate } from '../maintenance/stop-results.ts';
 import type { InstanceRef } from '../observation/maintenance-facts.ts';
 import type { ClusterObservation } from '../observation/observation.ts';
 import { listSkippedMembers, readProcedure } from '../plan/plan.ts';
+import type { RebootTypes } from '../plan/operations/evacuation.ts';
+import type { SkipReason } from '../timeline/run-details.ts';
+import { readHostResult } from './host-results.ts';
 import { isEnded, type Run } from './run.ts';
 import { listAffectedMembers, listRunSteps } from './steps.ts';
 
@@ -114,12 +117,26 @@ export function findInstanceOutcome({ explanation }: Run): RunEvent<'instances'>
   return explanation?.find((event) => event.code === 'instances');
 }
 
-/** Returns the run's procedure without the rescues that did not end as planned, for the text of its result. */
+/**
+ * Returns the run's procedure for the text of its result: without the rescues that did not end as planned, and with
+ * only the hosts whose reboot was not skipped.
+ */
 export function readAchievedProcedure(run: Run): PlannedProcedure {
   const [procedure, failed] = [readProcedure(run.plan), findInstanceOutcome(run)?.differing ?? []];
+  if (procedure.details !== null && 'hosts' in procedure.details)
+    return { ...procedure, details: withoutSkippedHosts(procedure.details, run) };
   if (procedure.details === null || !('rescued' in procedure.details)) return procedure;
   const rescued = procedure.details.rescued.filter((one) => !failed.some(({ name }) => name === toProcessName(one)));
   return { ...procedure, details: { ...procedure.details, rescued } };
+}
+
+function withoutSkippedHosts<Details extends RebootTypes['details']>(details: Details, { steps }: Run): Details {
+  const listSkipped = (why: SkipReason): readonly MemberName[] =>
+    memberNames(details.hosts).filter((member) => readHostResult(steps, member).reboot === why);
+  const notNeeded = [...details.notNeeded, ...listSkipped('not-due')];
+  const needUnknown = [...(details.needUnknown ?? []), ...listSkipped('not-decidable')];
+  const hosts = details.hosts.filter(({ member }) => !notNeeded.includes(member) && !needUnknown.includes(member));
+  return { ...details, hosts, notNeeded, needUnknown };
 }
 
 /** A plan can be days old, so it promises nothing for an instance that a user stopped before the run started. */

@@ -15,17 +15,22 @@ export interface RunStep extends PlanStep {
   readonly record: StepRecord;
 }
 
-/** Lists the run's steps in plan order. */
+/** Lists the run's steps in plan order, without those that it has skipped. */
 export function listRunSteps(run: Run): readonly RunStep[] {
   const records = new Map(run.steps.map((record) => [getStepKey(record), record]));
   return run.plan.stages.flatMap((stage) =>
-    stage.steps.map((step) => {
+    stage.steps.flatMap((step) => {
       const key = getStepKey(step);
       const record = records.get(key);
       if (record === undefined) throw new Error(`run ${run.id} has no record for step ${key}`);
-      return { ...step, key, stage, record };
+      return isSkipped(record) ? [] : [{ ...step, key, stage, record }];
     }),
   );
+}
+
+/** A skipped step is stored as done. */
+export function isSkipped({ note }: Pick<StepRecord, 'note'>): boolean {
+  return note?.code === 'skipped';
 }
 
 /** A step's ID consists of the stage number and the step kind. */

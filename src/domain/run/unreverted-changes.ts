@@ -4,7 +4,7 @@ import type { MemberName } from '../common/ids.ts';
 import type { RunEvent } from '../timeline/event-payloads.ts';
 import { getPackaging } from '../observation/packaging.ts';
 import { findPreviousRevision, type Plan } from '../plan/plan.ts';
-import { listHostLeftovers } from './host-progress.ts';
+import { listHostChanges, listHostLeftovers } from './host-progress.ts';
 import type { Run, StepRecord } from './run.ts';
 import { type RunStep, listRunSteps, mayHaveRun, mayHaveTakenEffect, listAffectedMembers } from './steps.ts';
 import { isTemporary, hasChangedNothing, listStepChanges } from './step-changes.ts';
@@ -16,6 +16,7 @@ export function listUnrevertedChanges(run: Run, { isEnding }: { readonly isEndin
   const steps = listRunSteps(run);
   const ofKind: StepsOfKind = (kind) => steps.filter(({ call }) => call.kind === kind);
   const reports = [
+    ...listHostChanges(run, { isEnding }),
     ...listHostLeftovers(run, { isEnding }),
     ...reportUnfinishedQuorumRecovery(run, { isEnding }),
     ...reportRemainingHolds(ofKind, { isEnding }),

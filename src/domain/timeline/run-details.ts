@@ -131,6 +131,9 @@ export type Rejection =
   /** Lockstep sent a script in `shell` access mode, but its key can only run `lockstep-member`. */
   | { readonly reason: 'forced-command' };
 
+/** `not-decidable`: it is unknown whether a reboot was due. */
+export type SkipReason = 'not-due' | 'not-decidable';
+
 export type StepNote =
   /** The result line that the step's script printed last: a status, and values that are untrusted member output. */
   | { readonly code: 'answer'; readonly status: string; readonly values: Readonly<Record<string, string>> }
@@ -171,6 +174,8 @@ export type StepNote =
   /** A polled step was not done within its time limit. `last` is the result of its last check. */
   | { readonly code: 'limit'; readonly seconds: number; readonly last: StepNote }
   | { readonly code: 'attempts'; readonly attempts: number }
+  /** The step is part of a reboot that was not needed, and was never sent. */
+  | { readonly code: 'skipped'; readonly why: SkipReason }
   /** The step was manually marked as done. `by` is the user's display name. */
   | { readonly code: 'word'; readonly by: string }
   /** A result that an older Lockstep version stored as text. */
@@ -187,6 +192,9 @@ export interface LeftChange {
     | 'hold'
     | 'change-ended'
     | 'installed'
+    | 'updated'
+    | 'updates-unfinished'
+    | 'site-check'
     | 'counts'
     | 'database-discarded'
     | 'dump'

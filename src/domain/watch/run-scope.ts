@@ -8,6 +8,7 @@ import type { MemberName } from '../common/ids.ts';
 import { isRunInProgress, type Run } from '../run/run.ts';
 import { ANNOUNCED_RESTART_S, getStepTraits } from '../run/step-traits.ts';
 import { listRunSteps, type RunStep } from '../run/steps.ts';
+import { isHostMaintenance } from '../common/operation-names.ts';
 import { isStrategy } from '../common/strategy-names.ts';
 import { listDeadMembers } from '../plan/plan.ts';
 import {
@@ -45,7 +46,7 @@ export function getRunScope(runs: readonly Run[], at: number): RunScope | null {
     starting: new Set(effects.filter(({ startsBy }) => at >= startsBy).map(({ member }) => member)),
     interruptsServices: effects.some(({ effect }) => effect === 'host'),
     changesVersions: executing.some(({ plan }) => plan.operation === undefined),
-    onlyRestarts: executing.every(({ strategy }) => strategy === 'restart' || strategy === 'reboot'),
+    onlyRestarts: executing.every(({ strategy }) => strategy === 'restart' || isHostMaintenance(strategy)),
   };
 }
 
@@ -86,6 +87,8 @@ function mapEffects(effects: readonly AnnouncedEffect[]): ReadonlyMap<MemberName
  */
 function listEffects(run: Run): readonly AnnouncedEffect[] {
   const steps = listRunSteps(run);
+  // An installation can take long, and disrupts nothing. Earlier hosts are back by then.
+  if (steps.some(({ call, record }) => call.kind === 'install-updates' && record.state === 'started')) return [];
   const disruptive = steps.filter(({ call }) => getStepTraits(call.kind).effect !== null);
   const sent = disruptive.filter(({ record }) => record.state !== 'pending');
   const current = (sent.at(-1) ?? disruptive[0])?.stage.steps.map(({ member }) => member) ?? [];

@@ -8,6 +8,7 @@ import { compareInstances, readAchievedProcedure } from '../../domain/run/instan
 import { listUnrevertedChanges } from '../../domain/run/unreverted-changes.ts';
 import { listManualOverrides } from '../../domain/run/manual-override.ts';
 import type { Run } from '../../domain/run/run.ts';
+import { withoutSkippedStages } from '../../domain/run/skipped-stages.ts';
 import { reportInstanceChanges } from '../../domain/verification/instance-changes.ts';
 import { STEP_TYPES } from '../../lxd/steps.ts';
 import { formatFindingName } from '../../advice/finding-advice.ts';
@@ -49,13 +50,13 @@ export async function completeVerifiedRun(context: RunContext, { run, snapshot }
   const state = overrides.length === 0 ? 'succeeded' : 'accepted';
   const evidence = await loadInstanceEvidence(deps.store, run, snapshot.observation);
   const instances = compareInstances(run, snapshot.observation, evidence.start);
-  const changes = reportInstanceChanges(run, evidence);
+  const changes = reportInstanceChanges({ ...run, plan: withoutSkippedStages(run) }, evidence);
   const remaining = reportRemainingProblem(run.plan, diagnosis);
   const summary = [
     ...buildVerifiedSummary(context, { ...run, explanation: instances }, holdsRefreshes),
     ...instances,
     ...reportDowntime(run),
-    ...reportHealing(run.plan),
+    ...reportHealing(withoutSkippedStages(run)),
     ...changes,
     ...remaining,
     ...remainingSettings,

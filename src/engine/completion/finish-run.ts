@@ -81,7 +81,7 @@ function adviseAfterPause(run: Run, why: readonly RunEvent[]): RunEvent {
 
 /** Returns what the members show, and the next step if an instance may run twice, which no retry can change. */
 async function inspectInstances(context: RunContext, run: Run): Promise<readonly [readonly RunEvent[], RunEvent?]> {
-  if (!['evacuate', 'restore', 'reboot', 'remove'].includes(run.strategy)) return [[]];
+  if (!['evacuate', 'restore', 'reboot', 'update-hosts', 'remove'].includes(run.strategy)) return [[]];
   const { observation, diagnosis } = await reprobeCluster(context);
   const instances = compareInstances(run, observation, await loadRunStart(context.deps.store, run));
   const hasCopy = diagnosis.findings.some((one) => risksSecondCopy(one) || one.kind === 'instance-unverified');

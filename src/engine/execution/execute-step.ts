@@ -12,7 +12,9 @@ import { recordIntent, recordSent, recordOutcome } from './step-record.ts';
 import { reconcileStep } from './reconcile-step.ts';
 import { isStillOpen, pollStep } from './poll-step.ts';
 import { findPollLimitMs } from '../../lxd/steps.ts';
-import { awaitGate, type ClosedGate, showWait } from './gate.ts';
+import { awaitGate, type ClosedGate, showWait, type SkippedGate } from './gate.ts';
+import { skipStages } from './skip-stages.ts';
+import { getStageDecision } from '../../domain/run/skipped-stages.ts';
 
 /**
  * Maximum number of times a step is sent. For a read-only step, the limit applies to consecutive attempts by one
@@ -31,17 +33,26 @@ export async function runSteps(
   context: RunContext,
   run: Run,
   steps: readonly RunStep[],
-): Promise<{ readonly kind: 'done' | 'incomplete' } | ClosedGate> {
+): Promise<{ readonly kind: 'done' | 'incomplete' | 'skipped' } | ClosedGate> {
+  const stage = steps[0]?.stage;
+  // Lockstep may have stopped while it recorded the skipped steps.
+  if (stage !== undefined && getStageDecision(run, stage) === 'skipped') return skipStages(context, stage, []);
   const results = await Promise.all(steps.map((step) => runStep(context, run, step)));
-  const closed = results.find((result) => typeof result !== 'string');
-  return closed ?? { kind: results.every((result) => result === 'done') ? 'done' : 'incomplete' };
+  const gate = results.find((result) => typeof result !== 'string');
+  if (gate?.kind === 'skipped' && stage !== undefined) return skipStages(context, stage, gate.undecidable);
+  if (gate?.kind === 'closed') return gate;
+  return { kind: results.every((result) => result === 'done') ? 'done' : 'incomplete' };
 }
 
 /**
  * Runs a step and returns its recorded state. The state is `started` or `pending` only if execution was interrupted, as
  * during shutdown.
  */
-async function runStep(context: RunContext, run: Run, { record, ...step }: RunStep): Promise<StepState | ClosedGate> {
+async function runStep(
+  context: RunContext,
+  run: Run,
+  { record, ...step }: RunStep,
+): Promise<StepState | ClosedGate | SkippedGate> {
   const { state } = record;
   const isForced = context.stepsToRepeat.delete(step.key);
   if ((state === 'done' || state === 'failed') && !isForced) return state;
@@ -68,7 +79,7 @@ async function attemptStep(
   initialRun: Run,
   step: Step,
   isForced: boolean,
-): Promise<StepState | ClosedGate> {
+): Promise<StepState | ClosedGate | SkippedGate> {
   // Loaded first, because nothing may delay a step between its intent and its sending.
   const approvers = await loadApprovers(context, initialRun);
   let run = initialRun;
@@ -79,7 +90,7 @@ async function attemptStep(
     if (used >= MAX_ATTEMPTS && !(isForced && tries === 0)) return failAfterMaxAttempts(context, run, step);
     if (tries > 0) await keepTimersAhead(context, run);
     const gate = await awaitGate(context, run, step);
-    if (gate.kind === 'closed') return gate;
+    if (gate.kind === 'closed' || gate.kind === 'skipped') return gate;
     const intended = gate.kind === 'open' ? await recordIntent(context, step) : null;
     if (intended === null) {
       if (isForced && tries === 0) context.stepsToRepeat.add(step.key);

@@ -4,7 +4,7 @@
  * step itself may have closed it.
  */
 import { canonicalJson } from '../../domain/common/canonical-json.ts';
-import { memberNames } from '../../domain/common/ids.ts';
+import { type MemberName, memberNames } from '../../domain/common/ids.ts';
 import { risksSecondCopy } from '../../domain/finding/finding.ts';
 import { OPERATION_WAIT_MS } from '../../domain/maintenance/running-operations.ts';
 import type { RunEvent } from '../../domain/timeline/event-payloads.ts';
@@ -23,6 +23,8 @@ import {
   type Step,
 } from '../../domain/run/steps.ts';
 import { buildPlannerContext, type StrategyInput } from '../../procedures/shared/planner-context.ts';
+import { findSkippable } from '../../procedures/shared/rolling-reboot.ts';
+import { getStageDecision } from '../../domain/run/skipped-stages.ts';
 import { findShutdownDelay } from '../../procedures/shared/shutdown.ts';
 import { isWorkInProgress } from '../../procedures/shared/stop-reasons.ts';
 import { formatShutdownDelay } from '../../messages/plans/shutdown.ts';
@@ -45,12 +47,19 @@ export interface ClosedGate {
   readonly why: readonly RunEvent[];
 }
 
+/** No reboot is due for the step's stage. For the members in `undecidable`, that is unknown. */
+export interface SkippedGate {
+  readonly kind: 'skipped';
+  readonly undecidable: readonly MemberName[];
+}
+
 type GateResult =
   /** With `isExplained`, the card says what the step will wait for, until the caller clears that. */
   | { readonly kind: 'open'; readonly isExplained: boolean }
   /** An abort was requested, or the process is shutting down. */
   | { readonly kind: 'interrupted' }
-  | ClosedGate;
+  | ClosedGate
+  | SkippedGate;
 
 const PROBES_IN_PROGRESS = new WeakMap<RunContext, Promise<RunSnapshot>>();
 
@@ -75,10 +84,8 @@ export async function awaitGate(context: RunContext, run: Run, step: Step): Prom
   const waitS = findGateWaitS(step.stage);
   if (waitS === null) return { kind: 'open', isExplained: false };
   const { deps, draining, journal } = context;
-  if (gate?.isCheckpoint && !mayHaveRun(requireStepRecord(run, step))) {
-    const why = await checkPermission(context, run, { scope: 'all', at: deps.clock.nowMs() });
-    if (why !== null) return { kind: 'closed', why: [why] };
-  }
+  const isCheckpoint = gate?.isCheckpoint === true && !mayHaveRun(requireStepRecord(run, step));
+  const candidates = getStageDecision(run, step.stage) === 'undecided' ? step.stage.ifRebootDue : undefined;
   const startedAt = deps.clock.monotonicMs();
   let closedAt: number | undefined;
   let faultySince: number | undefined;
@@ -88,6 +95,15 @@ export async function awaitGate(context: RunContext, run: Run, step: Step): Prom
     if (draining.aborted || (await journal.read()).abortRequestedBy !== null) return { kind: 'interrupted' };
     const waitedMs = now - (closedAt ?? now);
     const input = { ...buildPlanInput(context, run, snapshot), approved: run.plan, gateWaitedMs: waitedMs };
+    const undecidable = candidates === undefined ? null : findSkippable(buildPlannerContext(input), candidates);
+    if (undecidable !== null) {
+      if (closedAt !== undefined) await showWait(context, null);
+      return { kind: 'skipped', undecidable };
+    }
+    if (isCheckpoint && closedAt === undefined) {
+      const why = await checkPermission(context, run, { scope: 'all', at: deps.clock.nowMs() });
+      if (why !== null) return { kind: 'closed', why: [why] };
+    }
     const blockers = await findBlockers(context, run, step, input);
     const unmet = gate?.checksInstances ? await checkStoppedMembers(context, snapshot) : [];
     if (blockers.length + unmet.length === 0) {

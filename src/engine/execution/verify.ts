@@ -7,6 +7,7 @@ import { listReadiness } from '../../domain/verification/instance-changes.ts';
 import { awaitsMove } from '../../domain/verification/placement.ts';
 import { OPERATION_WAIT_MS } from '../../domain/maintenance/running-operations.ts';
 import type { Run } from '../../domain/run/run.ts';
+import { withoutSkippedStages } from '../../domain/run/skipped-stages.ts';
 import { createVerifyHistory, updateVerifyHistory, computeVerifyTimeoutMs } from '../../domain/verification/index.ts';
 import { STEP_TYPES } from '../../lxd/steps.ts';
 import type { RunContext } from '../run-context.ts';
@@ -35,7 +36,7 @@ export async function verifyRun(context: RunContext, run: Run): Promise<RunOutco
   const { deps, draining } = context;
   await deps.failpoints.hit('before-verify');
   const start = await loadRunStart(deps.store, run);
-  const plan = { ...run.plan, baseline: start.baseline };
+  const plan = { ...withoutSkippedStages(run), baseline: start.baseline };
   const times = { begun: deps.clock.monotonicMs(), allReady: Infinity };
   let history = createVerifyHistory(start);
   for (;;) {

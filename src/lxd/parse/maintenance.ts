@@ -2,13 +2,15 @@
 import { breaksRestart } from '../../domain/cluster/ceph-checks.ts';
 import { toProcessName } from '../../domain/cluster/instances.ts';
 import { err, ok } from '../../domain/common/result.ts';
-import type {
-  CephFacts,
-  CephVerdict,
-  MaintenanceFacts,
-  OvnDatabase,
-  OvnDatabaseName,
-  Reading,
+import {
+  type CephFacts,
+  type CephVerdict,
+  type MaintenanceFacts,
+  type OvnDatabase,
+  type OvnDatabaseName,
+  type Reading,
+  SITE_CHECK_NAMES,
+  type SiteCheck,
 } from '../../domain/observation/maintenance-facts.ts';
 import { MAINTENANCE_READ_ERRORS } from '../../text/stop-gate.ts';
 import { clipText, findLineValue, splitLines } from './bytes.ts';
@@ -21,11 +23,13 @@ export function parseMaintenanceFacts(parts: ProbeParts): MaintenanceFacts {
   const lines = boot.ok ? splitLines(boot.value) : [];
   const [inhibitors, links] = [readPart(parts, 'inhibitors'), readPart(parts, 'links')];
   const outdated = readPart(parts, 'outdated');
+  const siteChecks = readSiteChecks(lines);
   return {
     bootId: /^[0-9a-f-]{36}$/.exec(findLineValue(lines, 'boot-id') ?? '')?.[0] ?? null,
     ...(inhibitors.ok && inhibitors.value !== '' && { inhibitors: splitLines(inhibitors.value).map(clipText) }),
     ...(!inhibitors.ok && { inhibitorsError: inhibitors.error }),
     ...(outdated.ok && outdated.value !== '' && { outdatedServices: splitLines(outdated.value).map(clipText) }),
+    ...(siteChecks.length > 0 && { siteChecks }),
     ...(links.ok && {
       clusterLinks: splitLines(links.value).map((url) => clipText(url.slice(url.lastIndexOf('/') + 1))),
     }),
@@ -35,6 +39,14 @@ export function parseMaintenanceFacts(parts: ProbeParts): MaintenanceFacts {
     ceph: readCeph(parts),
     ovn: readOvn(parts),
   };
+}
+
+function readSiteChecks(lines: readonly string[]): readonly SiteCheck[] {
+  return SITE_CHECK_NAMES.flatMap((name): readonly SiteCheck[] => {
+    const state = findLineValue(lines, name) ?? '';
+    if (state === '') return [];
+    return [{ name, state: state === 'ready' || state === 'not-executable' ? state : 'unprotected' }];
+  });
 }
 
 function readPart(parts: ProbeParts, name: string, codes?: readonly number[]): Reading<string> {

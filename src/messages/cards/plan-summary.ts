@@ -3,6 +3,7 @@ import { type Plan, readProcedure } from '../../domain/plan/plan.ts';
 import type { RichText } from '../../domain/common/rich-text.ts';
 import { getMessages } from '../../procedures/index.ts';
 import type { Impact, UpgradeCardContext } from '../../procedures/procedure.ts';
+import { formatSiteChecks } from '../../procedures/shared/messages.ts';
 import { getPackaging } from '../../domain/observation/packaging.ts';
 import { joinSentences } from '../../text/grammar.ts';
 import { formatShutdownWait } from '../plans/shutdown.ts';
@@ -41,6 +42,7 @@ export function summarizePlan(plan: Plan, context?: UpgradeCardContext): readonl
     ],
     ['Downtime', joinSentences(impact.downtime, formatShutdownWait(plan))],
     ['Instances', impact.instances],
+    ['Site checks', formatSiteChecks(plan)],
     ['Sessions to close', impact.sessions ?? ''],
     ['Rollback', impact.consequences === undefined ? impact.rollback : ''],
   ];

@@ -124,6 +124,7 @@ function adviseNewPlan(run: Run, events: readonly RunEvent[]): RichText {
   const replan = canPlanAgain(run) ? `press ${planAgainLabel()}` : richText`run ${lxdCommand(command)}`;
   if (run.state !== 'failed') return richText`${replan} if it is still needed.`;
   const remedy = findRemedy(events, getPackaging(run.plan));
+  if (remedy?.isPlanOutdated) return richText`${replan}.`;
   if (remedy?.afterAbort !== undefined) return `${CHECK_STATUS}.`;
   return richText`${remedy?.fix ?? 'fix the cause'}, then ${replan}.`;
 }

@@ -2,10 +2,11 @@
 import { toDisplayName } from '../../domain/common/person.ts';
 import { assertNever } from '../../domain/common/assert-never.ts';
 import type { MemberName } from '../../domain/common/ids.ts';
-import { type Plan, readProcedure } from '../../domain/plan/plan.ts';
-import { findInstanceOutcome } from '../../domain/run/instance-outcome.ts';
+import type { Plan } from '../../domain/plan/plan.ts';
+import { findInstanceOutcome, readAchievedProcedure } from '../../domain/run/instance-outcome.ts';
 import { findStartBlock, type Run, type StepRecord, type StepState } from '../../domain/run/run.ts';
 import {
+  isSkipped,
   getCurrentStageIndex,
   isDaemonBack,
   STEP_STATES_WORST_FIRST,
@@ -37,7 +38,7 @@ export function formatRunHeadline(run: Run): string {
     case 'paused':
       return formatPausedHeadline(run);
     case 'succeeded':
-      return `${formatSuccess(run.plan)}${findInstanceOutcome(run)?.differing[0] ? ', but not as planned' : ''}`;
+      return `${formatSuccess(run)}${findInstanceOutcome(run)?.differing[0] ? ', but not as planned' : ''}`;
     case 'accepted':
       return `${noun} marked as complete (not verified)`;
     case 'failed':
@@ -73,9 +74,9 @@ export function formatPausedStep(run: Run, state: StepState): string {
   return `${state === 'failed' ? 'Failed at' : 'No result for'} ${formatProgress(run, 'with-title')}.`;
 }
 
-function formatSuccess(plan: Plan): string {
-  const procedure = readProcedure(plan);
-  return getMessages(procedure).success(procedure, plan);
+function formatSuccess(run: Run): string {
+  const procedure = readAchievedProcedure(run);
+  return getMessages(procedure).success(procedure, run.plan);
 }
 
 function formatApproved(run: Run): string {
@@ -106,6 +107,7 @@ function formatProgress(run: Run, form: 'with-title' | 'number-only'): string {
  * done or all are pending.
  */
 export function formatStageMembers(steps: readonly StepRecord[]): string {
+  if (steps.some(isSkipped)) return 'skipped';
   const members = [...new Set(steps.map(({ member }) => member))];
   const stateOf = (member: MemberName): StepState => getWorstStepState(steps.filter((step) => step.member === member));
   const groups = STEP_STATES_WORST_FIRST.map((state) => ({

@@ -1,4 +1,4 @@
-/** Text of the cards shown while an upgrade is staged, and of the upgrade dry run. */
+/** Text of the cards shown while an upgrade or a host update is staged, and of the upgrade dry run. */
 
 export const STAGING_CARD = {
   title: (cluster: string, target: string, ready: number, all: number) =>
@@ -7,11 +7,15 @@ export const STAGING_CARD = {
   harmless: () => 'Staging downloads the new version to each member. It does not affect the running daemons.',
   ready: (cluster: string, target: string, members: string) =>
     `${cluster}: ${target} is staged on ${members}. The next card shows the plan.`,
+  updates: () => 'the host updates',
+  downloadsUpdates: () => 'Each host fetches its package lists and downloads its updates. Nothing is installed yet.',
+  previewsUpdates: () => 'For a dry run, each host fetches only its package lists, into a temporary directory.',
+  updatesReady: (cluster: string, done: 'staged' | 'read', ready: number, members: string) =>
+    `${cluster}: the pending updates were ${done} on ${ready} of ${members}.`,
   interrupted: (cluster: string) => `${cluster}: the download was interrupted. Nothing was installed.`,
-  already: (cluster: string) => `An upgrade of ${cluster} is already being staged. Its card shows the progress.`,
-  none: (cluster: string) => `No upgrade of ${cluster} is being staged.`,
-  several: (clusters: string) =>
-    `An upgrade is being staged on ${clusters}, and another operation is also in progress.`,
+  already: (cluster: string) => `Files are already being staged on ${cluster}. That request's card shows the progress.`,
+  none: (cluster: string) => `Nothing is being staged on ${cluster}.`,
+  several: (clusters: string) => `Files are being staged on ${clusters}, and another operation is also in progress.`,
   aborting: (cluster: string) => `${cluster}: stopping the download.`,
   aborted: (cluster: string, by: string) =>
     `${cluster}: the download was aborted by ${by}. Nothing was installed, and the downloaded files are being removed.`,

@@ -1,11 +1,14 @@
 /** Says what an operator must do about each `reason=CODE` of a step that calls for more than a retry. */
 import type { Packaging } from '../../domain/observation/packaging.ts';
+import { SITE_CHECKS_DIR } from '../../procedures/shared/messages.ts';
 
 export interface StepRemedy {
   /** What to do first, as in `change the apt pin`. */
   readonly fix?: string;
   /** Set if no retry can succeed. It says what to do after the abort, as in `plan again`. */
   readonly afterAbort?: string;
+  /** A new plan is all that it takes. */
+  readonly isPlanOutdated?: true;
   /** A sentence about the other choice that the operator has. */
   readonly alternative?: string;
 }
@@ -14,6 +17,8 @@ const PLAN_AGAIN = { afterAbort: 'plan again' };
 const LEAVE_MEMBER = { afterAbort: 'check the member with "status"' };
 const REPAIR_CERTIFICATE = { afterAbort: 'request renew-certificate again' };
 const FIX_INSTANCE = { fix: 'wait until that instance is idle, or fix the error in its configuration' };
+const STAGE_AGAIN = { afterAbort: 'request update-hosts again', isPlanOutdated: true } as const;
+const FIX_SITE_CHECK = { fix: 'fix what the check reports', alternative: 'Mark the step as done to go on without it.' };
 const WAIT = { fix: 'wait for that to finish' };
 
 function getRemedies(pkg: Packaging): Readonly<Record<string, StepRemedy>> {
@@ -23,6 +28,7 @@ function getRemedies(pkg: Packaging): Readonly<Record<string, StepRemedy>> {
   };
   return {
     'apt-running': WAIT,
+    'boot-full': { fix: 'free space in /boot, for example with "apt autoremove --purge"' },
     'ceph-command': { fix: 'repair what "ceph status" shows on the member' },
     'certificate-busy': WAIT,
     'certificate-differs': REPAIR_CERTIFICATE,
@@ -63,6 +69,11 @@ function getRemedies(pkg: Packaging): Readonly<Record<string, StepRemedy>> {
     'removal-running': WAIT,
     'resources-down': repairResources,
     session: { fix: 'close that session' },
+    'site-check-failed': FIX_SITE_CHECK,
+    'site-check-interrupted': FIX_SITE_CHECK,
+    'site-check-running': WAIT,
+    'site-check-timeout': FIX_SITE_CHECK,
+    'site-check-unusable': { fix: `correct the file in ${SITE_CHECKS_DIR} on the member` },
     'socket-active': { fix: `stop ${pkg.socket}` },
     'start-failed': { fix: `start ${pkg.product} as "status" advises`, alternative: 'A retry alone only waits.' },
     'still-running': {
@@ -76,6 +87,15 @@ function getRemedies(pkg: Packaging): Readonly<Record<string, StepRemedy>> {
     'still-there': { fix: `fix what ${pkg.product}'s log on the member shows` },
     tidying: WAIT,
     unavailable: repairResources,
+    'updates-busy': WAIT,
+    'updates-changed': STAGE_AGAIN,
+    'updates-conflict': STAGE_AGAIN,
+    'updates-failed': { fix: "fix the cause that apt's log shows, or remove the package that fails" },
+    'updates-gone': STAGE_AGAIN,
+    'updates-no-space': {
+      fix: 'free space where "df -h" shows none, for example by purging an old kernel with "dpkg --purge"',
+    },
+    'updates-replaced': STAGE_AGAIN,
     unkillable: { fix: 'check "dmesg" on the member' },
   };
 }

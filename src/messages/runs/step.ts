@@ -159,6 +159,10 @@ function formatResult(note: StepNote, formatAnswer: (answer: ScriptAnswer) => st
       return `after ${formatDuration(note.seconds * 1000)}, ${formatResult(note.last, formatAnswer)}`;
     case 'attempts':
       return `not done after ${note.attempts} attempts`;
+    case 'skipped':
+      return note.why === 'not-due'
+        ? 'skipped, because no reboot was due'
+        : 'skipped, because no reboot was known to be due';
     case 'word':
       return `marked as done by ${toDisplayName(note.by)}`;
     case 'text':

@@ -38,6 +38,7 @@ import {
   suggestStopInPlace,
 } from '../shared/evacuation-choice.ts';
 import type { ProcedureRules } from '../procedure.ts';
+import { buildSiteCheckStages, guardSiteChecks } from '../shared/site-checks.ts';
 import { toStopReason } from '../shared/stop-reasons.ts';
 import { getDaemonRules } from '../../domain/observation/daemon-rules.ts';
 import { getBlockerCheck } from '../../domain/maintenance/stop-gate.ts';
@@ -54,9 +55,8 @@ export const evacuate: ProcedureRules<'evacuate'> = {
   findBlockers: findRequestBlockers,
   suggest: (context, request, reasons) =>
     suggestWait(context, request, reasons) ?? suggestStopInPlace(context, request, findRequestBlockers),
-  stages: (context, request) => [
-    buildEvacuateStage(context, requireReached(context, requireOnlyMember(request)), request.options),
-  ],
+  stages: (context, request) =>
+    buildEvacuateStages(context, requireReached(context, requireOnlyMember(request)), request.options),
   details(context, request) {
     const { member, fates, blockers, notes } = assessHost(context, requireOnlyMember(request), request.options);
     const own = requireReached(context, member);
@@ -89,6 +89,7 @@ function findRequestBlockers(context: PlannerContext, request: OperationRequest<
   if (blockers.length > 0) return blockers;
   return [
     ...refuseIf(isEvacuated(requireReached(context, member)), 'nothing-to-do', { of: 'already-evacuated', member }),
+    ...guardSiteChecks(context, member),
     ...guardLocalInstances(context, member, request.options),
     ...guardConfirmedCount(context, countInterrupted(assessHost(context, member, request.options).fates)),
   ];
@@ -108,9 +109,17 @@ function guardUnfinished(
     .map((finding) => ({ code: 'recover-first', says: { of: 'finding', finding, as: 'sentence' } }));
 }
 
-function buildEvacuateStage(context: PlannerContext, member: ReachedMember, options: EvacuationOptions): StageDraft {
+function buildEvacuateStages(
+  context: PlannerContext,
+  member: ReachedMember,
+  options: EvacuationOptions,
+): readonly StageDraft[] {
   const gate = { check: 'ok-to-evacuate', member: member.member, waitS: GATE_WAIT_S };
-  return { ...buildStateStage(context, 'evacuate', member, options), gate };
+  const stages = [
+    ...buildSiteCheckStages(context, member, 'before-stop'),
+    buildStateStage(context, 'evacuate', member, options),
+  ];
+  return stages.map((stage) => ({ ...stage, gate }));
 }
 
 function guardEvacuation(context: PlannerContext, member: MemberName, options: EvacuationOptions): readonly Reason[] {
@@ -155,6 +164,7 @@ export const restore: ProcedureRules<'restore'> = {
     if (copies.length > 0) return copies;
     return [
       ...(details.evacuatesFirst === undefined ? [] : guardEvacuation(context, member, options)),
+      ...guardSiteChecks(context, member),
       ...guardConfirmedCount(context, countRestarted(details)),
     ];
   },
@@ -169,9 +179,10 @@ export const restore: ProcedureRules<'restore'> = {
     const stage = buildStateStage(context, 'restore', member);
     const inService = !isEvacuated(member) && isRestorable(context, member) && { isInService: true as const };
     return [
-      ...(isRestorable(context, member) ? [] : [buildEvacuateStage(context, member, request.options)]),
+      ...(isRestorable(context, member) ? [] : buildEvacuateStages(context, member, request.options)),
       buildReconnectStage(context, member),
       { ...stage, paramsFor: (target) => ({ ...stage.paramsFor(target), ...inService }), gate },
+      ...buildSiteCheckStages(context, member, 'after-start'),
     ];
   },
   details: (context, request) => describeRestore(context, requireOnlyMember(request), request.options),

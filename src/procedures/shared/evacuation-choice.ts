@@ -58,7 +58,7 @@ export function guardReturningDisks(
 }
 
 /** Offers to stop as few instances in place as it takes for the refused request to be planned. */
-export function suggestStopInPlace<R extends OperationRequest<'evacuate' | 'reboot'>>(
+export function suggestStopInPlace<R extends OperationRequest<'evacuate' | 'reboot' | 'update-hosts'>>(
   context: PlannerContext,
   request: R,
   findBlockers: (context: PlannerContext, request: R) => readonly Reason[],

@@ -1,4 +1,6 @@
 /** Text that several procedures use on their cards, and the refusals of their shared guards. */
+import { memberNames } from '../../domain/common/ids.ts';
+import { SITE_CHECK_NAMES } from '../../domain/observation/maintenance-facts.ts';
 import type { Plan } from '../../domain/plan/plan.ts';
 import type { PlanStage } from '../../domain/plan/step.ts';
 import { listTruncated, inflect, plural } from '../../text/grammar.ts';
@@ -61,11 +63,13 @@ export function formatEveryFate(member: string, fates: readonly InstanceFate[]):
 }
 
 export function formatHostStageTitle({ steps: [step] }: PlanStage, pkg: Packaging): string | null {
+  if (step?.call.kind === 'site-check') return `Run the site check ${step.call.name} on ${step.member}`;
   return step === undefined ? null : (getHostStageTitles(pkg)[step.call.kind]?.(step.member) ?? null);
 }
 
 function getHostStageTitles(pkg: Packaging): Readonly<Partial<Record<StepKind, (member: string) => string>>> {
   return {
+    'install-updates': (member) => `Install the updates on ${member}`,
     evacuate: (member) => `Evacuate ${member}`,
     reboot: (member) => `Reboot ${member}`,
     'await-online': (member) => `Wait for ${pkg.product}, storage pools and networks on ${member}`,
@@ -79,6 +83,18 @@ export function formatStopCount({ instancesStopped }: Plan, options: EvacuationO
   return options['stop-instances']
     ? `${plural(instancesStopped, 'instance')} will be stopped in place, and none is moved. `
     : '';
+}
+
+export const SITE_CHECKS_DIR = '/etc/lockstep/checks';
+
+/** Names the site checks that the plan calls, or returns an empty string. */
+export function formatSiteChecks({ stages }: Plan): string {
+  const steps = stages.flatMap((stage) => stage.steps);
+  const checks = SITE_CHECK_NAMES.flatMap((name) => {
+    const members = memberNames(steps.filter(({ call }) => call.kind === 'site-check' && call.name === name));
+    return members.length === 0 ? [] : [`${name} on ${listTruncated(members)}`];
+  });
+  return checks.length === 0 ? '' : `${checks.join(', and ')}, from ${SITE_CHECKS_DIR}.`;
 }
 
 export function formatUnknownRebootNeed(members: readonly string[]): string {
@@ -97,6 +113,10 @@ export const EVACUATION_REFUSALS: RefusalMessages<keyof EvacuationRefusals> = {
     `${listInstances(instances)} could move live, but ${inflect(instances.length, 'is', 'are')} on local storage. ${askStopOrMove(member, instances.length)}`,
   'copies-back': ({ member, instances }) =>
     `An evacuation has moved ${listInstances(instances)} away from ${member}, and a restore would copy ${inflect(instances.length, 'its local disk', 'their local disks')} back. That needs --move-instances.`,
+  'site-check-unusable': ({ member, name, state }) =>
+    state === 'not-executable'
+      ? `The site check ${SITE_CHECKS_DIR}/${name} on ${member} is not executable. Run "chmod 755" on it, or remove it.`
+      : `A user other than root could change the site check ${SITE_CHECKS_DIR}/${name} on ${member}. It must be a regular file, and root must own it and its directories, with no write permission for others or the group.`,
   'changing-state': ({ member }) => `An evacuation or a restore of ${member} is still running.`,
   'members-offline': ({ members }, pkg) =>
     `${pkg.product} on ${listTruncated(members)} is not online or cannot read its database.`,
@@ -121,7 +141,7 @@ export const EVACUATION_REFUSALS: RefusalMessages<keyof EvacuationRefusals> = {
   'boot-unread': ({ members }) =>
     `The boot ID of ${listTruncated(members)} could not be read, so a reboot could not be confirmed.`,
   'no-reboot-needed': ({ members }) =>
-    `No reboot is needed on ${listTruncated(members)}: no kernel was installed since the last boot, and /var/run/reboot-required does not exist.`,
+    `No reboot is needed on ${listTruncated(members)}: no kernel was installed since the last boot, no service runs a replaced library, and /var/run/reboot-required does not exist.`,
   'kernel-unknown': ({ members }) => formatUnknownRebootNeed(members),
   'state-differs': ({ member, isEvacuated }) => `${member} is ${isEvacuated ? 'still evacuated' : 'not evacuated'}.`,
   'same-boot': ({ member }) => `${member} has not been rebooted: its boot ID is unchanged.`,

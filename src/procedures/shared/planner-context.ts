@@ -14,6 +14,7 @@ import type { ReleaseTable } from '../../domain/observation/release.ts';
 import type { RollbackTarget } from '../../domain/plan/effects.ts';
 import type { PlanStage } from '../../domain/plan/step.ts';
 import type { MaintenanceObservation } from '../../domain/observation/maintenance-facts.ts';
+import type { StagedUpdates } from '../../domain/plan/operations/host-updates.ts';
 import type { PlannedOperation } from '../../domain/plan/operations/requests.ts';
 import { withoutStaleEntries } from './stale-entries.ts';
 import { getLastKnown } from '../../domain/cluster/freshness.ts';
@@ -40,6 +41,10 @@ export interface StrategyInput {
   readonly maintenance?: MaintenanceObservation;
   /** The members' raft logs. They are read only for an operation that needs them. */
   readonly raftLogs?: RaftLogObservation;
+  /** For `update-hosts`: what its hosts have staged. */
+  readonly updates?: StagedUpdates;
+  /** The request has a start time. It is not set when an approved plan is checked again. */
+  readonly isScheduled?: boolean;
   /** The target version or revision, for strategies that accept one. */
   readonly to?: string | null;
   /** For `upgrade`: the snap channel to track afterward, or null to keep the current one. */

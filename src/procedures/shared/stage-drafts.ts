@@ -3,7 +3,7 @@
  * in parallel. The scripts for the members are compiled elsewhere from these values.
  */
 import type { PatchParams, StepParams } from '../../domain/plan/step-kinds.ts';
-import { requireRunId, type RunId } from '../../domain/common/ids.ts';
+import { type MemberName, requireRunId, type RunId } from '../../domain/common/ids.ts';
 import type { PlannerContext, ReachedMember } from './planner-context.ts';
 import type { StageGate } from '../../domain/plan/step.ts';
 
@@ -12,6 +12,7 @@ export interface StageDraft {
   readonly paramsFor: (member: ReachedMember) => StepParams;
   readonly after?: 'verify';
   readonly gate?: StageGate;
+  readonly ifRebootDue?: readonly MemberName[];
 }
 
 /** Placeholder run ID for a dry-run plan. */

@@ -98,6 +98,14 @@ export function formatStepTypeTitle(strategy: RunType, call: StepParams, pkg: Pa
       return 'Restart snapd';
     case 'await-ready':
       return strategy === 'sql-live' ? `Wait for ${pkg.product} to be ready` : 'Wait for all members to be ready';
+    case 'verify-updates':
+      return 'Check the hashes of the staged packages';
+    case 'install-updates':
+      return 'Install the updates';
+    case 'tidy-updates':
+      return 'Count what is still pending, and remove the staged packages';
+    case 'site-check':
+      return `Run the site check ${call.name}`;
     case 'evacuate':
       return 'Evacuate the member';
     case 'reboot':

@@ -199,7 +199,7 @@ describe('comparison with the registered commands', () => {
 test('a list of members has room for 16 full host names', () => {
   const ops = buildRegistrationJson(COMMANDS).find(({ name }) => name === OPS_COMMAND_NAME);
   const lists = ops.options.flatMap(({ options }) => options.filter(({ name }) => name === 'members'));
-  expect(lists.map((list) => list.max_length >= 16 * 64)).toEqual([true, true, true]);
+  expect(lists.map((list) => list.max_length >= 16 * 64)).toEqual([true, true, true, true]);
 });
 
 test('the list of commands says which are under /lxd-ops', () => {

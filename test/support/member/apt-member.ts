@@ -20,6 +20,11 @@ interface DummyPackage {
   readonly scripts?: MaintainerScripts;
   /** The shell code of the daemon, which only `incus-base` has. */
   readonly daemon?: string;
+  readonly source?: string;
+  /** Those under etc are configuration files. */
+  readonly files?: Readonly<Record<string, string>>;
+  /** By default, it is in a flat repository without a suite. */
+  readonly suite?: 'stable-security';
 }
 
 /** Adds the offline mode of systemd 257. A daemon keeps the binary that it was started from, through a hard link. */
@@ -49,7 +54,8 @@ exit 0
 
 export class AptMember {
   readonly root = createOnlineIncusMember();
-  readonly #index: string[] = [];
+  readonly #indexes = new Map<string, string[]>();
+  #fileCount = 0;
 
   /** Installs and starts `version`, with these scripts in `incus-base`. */
   constructor(version: string, scripts: MaintainerScripts = {}) {
@@ -62,6 +68,7 @@ export class AptMember {
     // A real one would flush the whole file system of the machine.
     root.standIn('sync', '#!/bin/sh\n');
     setUnit(root, 'lockstep-upgrade.service', 'inactive');
+    setUnit(root, 'lockstep-updates.service', 'inactive');
     this.offerIncus(version, { scripts });
     this.must(`dpkg -i repository/*.deb && ln ${DAEMON} '${DAEMON} (deleted)'`);
     for (const exe of ['units/daemon/exe', 'proc/4242/exe']) root.link(exe, root.at(`${DAEMON} (deleted)`));
@@ -83,9 +90,10 @@ export class AptMember {
       'APT::Sandbox::User "root";',
     ];
     root.put('apt.conf', `${settings.join('\n')}\n`);
+    root.put('etc/os-release', 'ID=debian\n');
     root.put('var/lib/dpkg/status', '');
     root.put('etc/apt/sources.list', `deb [trusted=yes] copy:${root.at('repository')} ./\n`);
-    this.must('mkdir -p repository etc/apt/apt.conf.d etc/apt/preferences.d var/lib/apt/lists var/log/apt');
+    this.must('mkdir -p repository etc/apt/apt.conf.d etc/apt/preferences.d var/lib/apt/lists var/log/apt var/run');
   }
 
   must(command: string): string {
@@ -95,11 +103,12 @@ export class AptMember {
   }
 
   /** Adds a package to the repository, and returns its file. */
-  offer({ name, version, depends, scripts = {}, daemon = `echo ${version}` }: DummyPackage): string {
+  offer(dummy: DummyPackage): string {
+    const { name, version, depends, scripts = {}, daemon = `echo ${version}`, files = {}, suite } = dummy;
     const { root } = this;
     const control = [
       `Package: ${name}`,
-      `Source: ${name.split('-')[0]}`,
+      `Source: ${dummy.source ?? name.split('-')[0]}`,
       `Version: ${version}`,
       'Architecture: all',
       'Maintainer: Lockstep',
@@ -111,13 +120,30 @@ export class AptMember {
     for (const [phase, code] of Object.entries(scripts))
       root.put(`package/DEBIAN/${phase}`, `#!/bin/sh\nset -e\n${code}\n`, 0o755);
     if (name === 'incus-base') root.put(`package/${DAEMON}`, `#!/bin/sh\n${daemon}\n`, 0o755);
-    const file = `${this.#index.length}.deb`;
+    for (const [path, content] of Object.entries(files)) root.put(`package/${path}`, content);
+    const conffiles = Object.keys(files).filter((path) => path.startsWith('etc/'));
+    if (conffiles.length > 0) root.put('package/DEBIAN/conffiles', conffiles.map((path) => `/${path}\n`).join(''));
+    const file = `${this.#fileCount++}.deb`;
     this.must(`chmod 755 package/DEBIAN && dpkg-deb -Znone -b package repository/${file}`);
     const bytes = readFileSync(root.at(`repository/${file}`));
     const sha256 = createHash('sha256').update(bytes).digest('hex');
-    this.#index.push(`${control}\nFilename: ./${file}\nSize: ${bytes.length}\nSHA256: ${sha256}\n`);
-    root.put('repository/Packages', this.#index.join('\n'));
+    this.#addToIndex(suite, `${control}\nFilename: ./${file}\nSize: ${bytes.length}\nSHA256: ${sha256}\n`);
     return `repository/${file}`;
+  }
+
+  #addToIndex(suite: string | undefined, record: string): void {
+    const path = `repository/${suite === undefined ? '' : `dists/${suite}/main/binary-amd64/`}Packages`;
+    const records = [...(this.#indexes.get(path) ?? []), record];
+    this.#indexes.set(path, records);
+    this.root.put(path, records.join('\n'));
+    if (suite === undefined) return;
+    const source = `deb [trusted=yes arch=amd64] copy:${this.root.at('repository')} ${suite} main\n`;
+    this.root.put(`etc/apt/sources.list.d/${suite}.list`, source);
+  }
+
+  /** Installs the package, and leaves it in the repository. */
+  install(dummy: DummyPackage): void {
+    this.must(`dpkg -i ${this.offer(dummy)}`);
   }
 
   offerIncus(version: string, base: Partial<DummyPackage> = {}): void {

@@ -58,7 +58,7 @@ export async function buildUpgradeSamples(platform: ChatPlatform): Promise<reado
         views: ['stagingInterruptedMessage'],
         place: 'channel',
       },
-      stagingInterruptedMessage('prod'),
+      stagingInterruptedMessage('prod', 'upgrade'),
     ),
     toSample(
       {
@@ -68,7 +68,7 @@ export async function buildUpgradeSamples(platform: ChatPlatform): Promise<reado
         views: ['abortedMessage'],
         place: 'channel',
       },
-      abortedMessage('prod', 'Ada'),
+      abortedMessage('prod', 'Ada', 'upgrade prod'),
     ),
     ...runs(stage, run),
     ...buildOutcomeSamples(run),

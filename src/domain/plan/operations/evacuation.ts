@@ -1,6 +1,6 @@
 /** Message params of the operations `evacuate`, `restore` and `reboot`. */
 import type { ClusterName, MemberName } from '../../common/ids.ts';
-import type { InstanceRef } from '../../observation/maintenance-facts.ts';
+import type { InstanceRef, SiteCheck } from '../../observation/maintenance-facts.ts';
 import type { InstanceFate, StopBlocker, StopNote, StopScope } from '../../maintenance/stop-results.ts';
 
 type Members = readonly MemberName[];
@@ -56,6 +56,8 @@ export interface RestoreTypes {
   };
 }
 
+export type RebootExpectation = 'reboot' | 'no-reboot' | 'unknown';
+
 interface RebootedHost {
   readonly member: MemberName;
   /** The member is already evacuated, and stays so. */
@@ -67,7 +69,7 @@ interface RebootedHost {
   /** The IDs of the Ceph OSDs on the host. */
   readonly osds: readonly number[];
   /** Set if the host reboots only if a reboot is due at its turn. It says what was expected at the request. */
-  readonly expected?: 'reboot' | 'no-reboot' | 'unknown';
+  readonly expected?: RebootExpectation;
 }
 
 export interface RebootTypes {
@@ -76,9 +78,9 @@ export interface RebootTypes {
     /** In the order of the run. */
     readonly hosts: readonly RebootedHost[];
     readonly leader: MemberName | null;
-    /** The members that `--needed` leaves out. */
+    /** The members that were left out because no reboot was due. A new plan has none: see `readAchievedProcedure`. */
     readonly notNeeded: Members;
-    /** It also leaves out these, whose kernels could not be compared. */
+    /** These were left out too, because their kernels could not be compared. */
     readonly needUnknown?: Members;
     /** A host is the only database voter, so the API is down while it reboots. */
     readonly hasOutage: boolean;
@@ -98,6 +100,7 @@ export interface EvacuationRefusals {
   'stop-or-move': LocalDisks;
   'stop-or-move-live': LocalDisks;
   'copies-back': LocalDisks;
+  'site-check-unusable': SiteCheck & { readonly member: MemberName };
   'changing-state': { readonly member: MemberName };
   'members-offline': { readonly members: Members };
   'already-evacuated': { readonly member: MemberName };

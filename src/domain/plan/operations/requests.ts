@@ -7,6 +7,7 @@ import type { Operation, RunType } from '../../common/operation-names.ts';
 import type { CertificateTypes, CertificateRefusals } from './certificate.ts';
 import type { EvacuateTypes, RebootTypes, RestoreTypes, EvacuationRefusals } from './evacuation.ts';
 import type { HoldTypes, HoldRefusals } from './hold.ts';
+import type { HostUpdateRefusals, UpdateHostsTypes } from './host-updates.ts';
 import type { RemoveTypes, RemovalRefusals } from './removal.ts';
 import type { RecoverQuorumTypes, RecoverQuorumRefusals } from './recover-quorum.ts';
 import type { RestartTypes, RestartRefusals } from './restart.ts';
@@ -25,6 +26,7 @@ interface ProcedureTypes extends Record<Strategy, { readonly options: object; re
   evacuate: EvacuateTypes;
   restore: RestoreTypes;
   reboot: RebootTypes;
+  'update-hosts': UpdateHostsTypes;
   resync: ResyncTypes;
   'renew-certificate': CertificateTypes;
   'recover-quorum': RecoverQuorumTypes;
@@ -34,6 +36,7 @@ export type OperationRefusals = RemovalRefusals &
   EvacuationRefusals &
   CertificateRefusals &
   HoldRefusals &
+  HostUpdateRefusals &
   RestartRefusals &
   ResyncRefusals &
   RecoverQuorumRefusals;

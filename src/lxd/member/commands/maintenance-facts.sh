@@ -1,9 +1,10 @@
 # Reports what decides whether this member may stop: its running operations, its instances, and the Ceph and OVN daemons
-# on its host. It also names the services that run replaced files. It answers in the probe's output format and changes
-# nothing.
+# on its host. It also names the site's checks and the services that run replaced files. It answers in the probe's
+# output format and changes nothing.
 . lib/ceph.sh
 . lib/inhibitors.sh
 . lib/outdated-services.sh
+. lib/site-checks.sh
 . probe/frame.sh
 . probe/processes.sh
 . probe/services.sh
@@ -23,7 +24,7 @@ run_maintenance_facts() {
   collect_ovn sb &
   { print_inhibitors >"$parts_dir/inhibitors"; add_part inhibitors $?; } &
   capture_unlimited outdated print_outdated_services &
-  echo "boot-id $(first_line "$PROC/sys/kernel/random/boot_id")" >"$parts_dir/boot"
+  { echo "boot-id $(first_line "$PROC/sys/kernel/random/boot_id")"; print_site_checks; } >"$parts_dir/boot"
   add_part boot 0
   wait
   print_frame

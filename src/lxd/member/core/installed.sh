@@ -1,24 +1,14 @@
 # The privileged entry point of the installed program, for the access modes `read-only` and `restricted`. It enforces
 # the member's policy, which has one line `allow GROUP` per step group. Without such a line, the member is read-only.
 . core/request.sh
+. lib/protected-file.sh
 
 POLICY_FILE="$ROOT/etc/lockstep/member.conf"
-
-# Tests that only root, the owner of /, can change the policy file or replace it.
-is_policy_protected() {
-  [ -f "$POLICY_FILE" ] && [ ! -L "$POLICY_FILE" ] || return 1
-  # shellcheck disable=SC2046 # stat prints an owner and a mode per path.
-  set -- $(stat -L -c '%u %A' "$ROOT/" "${POLICY_FILE%/*}" "$POLICY_FILE")
-  [ $# = 6 ] && [ "$3" = "$1" ] && [ "$5" = "$1" ] || return 1
-  for permissions in "$4" "$6"; do
-    case $permissions in ?????w* | ????????w*) return 1 ;; esac
-  done
-}
 
 # Sets $ALLOWED to the allowed groups, each followed by a comma. A file that others can change allows nothing.
 load_policy() {
   ALLOWED=
-  is_policy_protected || return 0
+  is_protected_file "$POLICY_FILE" "${POLICY_FILE%/*}" || return 0
   while read -r directive group_name comment || [ -n "$directive" ]; do
     # A file that was saved on Windows has a carriage return at the end of each line.
     group_name=${group_name%[[:cntrl:]]}

@@ -11,6 +11,10 @@ is_product_unfinished() { echo "$package_rows" | grep -qE "$UNFINISHED_STATUS"; 
 # exempt, because only the installation gives it a working daemon again.
 require_clean_dpkg() {
   if [ "$installed_revision" = "$target_revision" ] || is_product_unfinished; then return 0; fi
+  require_finished_packages
+}
+
+require_finished_packages() {
   # shellcheck disable=SC2016 # dpkg-query expands its own format.
   all_packages=$(dpkg-query -W -f '${Package} ${db:Status-Status}\n') || failed reason=dpkg-unreadable
   unfinished_packages=$(echo "$all_packages" | grep -E -m 3 "$UNFINISHED_STATUS" | cut -d ' ' -f 1 | tr '\n' ,)
@@ -37,9 +41,14 @@ require_no_pin() {
 # An apt that waits for the daemon never finishes by itself, so the installer releases it.
 require_dpkg_lock() {
   if is_product_unfinished && [ "$(print_unit_property "$SERVICE_UNIT" SubState)" = start-post ]; then return 0; fi
+  await_dpkg_lock "$wait_s" || fail_with_apt_error dpkg-locked
+}
+
+# await_dpkg_lock SECONDS: if it fails, apt's log names the holder.
+await_dpkg_lock() {
   # shellcheck disable=SC2086 # The options are split on purpose.
-  apt-get $APT_OPTIONS -o "DPkg::Lock::Timeout=$wait_s" check >"$APT_LOG" 2>&1
-  ! grep -qE '^E: (Could not get|Unable to acquire).* lock' "$APT_LOG" || fail_with_apt_error dpkg-locked
+  apt-get $APT_OPTIONS -o "DPkg::Lock::Timeout=$1" check >"$APT_LOG" 2>&1
+  ! grep -qE '^E: (Could not get|Unable to acquire).* lock' "$APT_LOG"
 }
 
 # A member that already has the version may still be running the apt that installed it, which waits for the others.

@@ -1,17 +1,14 @@
 # Writes and starts scripts/install-packages.sh, and reports its result.
 . lib/apt.sh
+. lib/installer-unit.sh
 . lib/saved-settings.sh
 . lib/upgrade-health.sh
-# ShellCheck checks these two on their own.
+# ShellCheck checks this one on its own.
 # shellcheck source=/dev/null
 . scripts/install-packages.sh
-# shellcheck source=/dev/null
-. scripts/offline-systemctl.sh
 
 INSTALLER_UNIT=lockstep-upgrade
 INSTALLER_SCRIPT="$STAGING_DIR/install"
-# dpkg executes the packages' scripts from this file system, so it is not mounted with noexec.
-WRAPPER_DIR="$ROOT/var/lib/dpkg/lockstep-bin"
 # Nanoseconds since the epoch at which the installer restarted the daemon.
 RESTART_TIME_FILE="$STAGING_DIR/restarted"
 # Exists if the installer's last attempt had no error.
@@ -22,16 +19,11 @@ INSTALLER_DELAY_S=1800
 # dpkg can run a failed script twice, which must fit in the time that install-staged waits.
 SCRIPT_TIMEOUT_S=300
 
-# The log is in the run's directory, so it is kept for as long as the run's backup.
-print_install_log_path() { echo "$LOCKSTEP_DIR/${LOCK_OWNER#*:}/apt.log"; }
-
-# No value has a quote: each is a constant, a validated argument, or the names and versions of packages.
-print_installer_settings() {
+write_installer() {
   are_packages_installed
-  printf "%s='%s'\n" \
+  write_installer_script "$INSTALLER_SCRIPT" print_install_packages_script \
     REQUESTS "$package_requests" \
     DEPENDENCIES "$(cat "$APT_DEPENDENCIES")" \
-    APT_OPTIONS "$APT_OPTIONS" \
     APT_INSTALL "$APT_INSTALL" \
     SERVICE_UNIT "$SERVICE_UNIT" \
     SHUTDOWN_UNIT "$SHUTDOWN_UNIT" \
@@ -39,27 +31,12 @@ print_installer_settings() {
     DAEMON "$DAEMON" \
     DAEMON_BINARY "$DAEMON_BINARY" \
     PROC "$PROC" \
-    WRAPPER_DIR "$WRAPPER_DIR" \
-    INSTALL_LOG "$(print_install_log_path)" \
     RESTART_TIME_FILE "$RESTART_TIME_FILE" \
     SUCCESS_FILE "$SUCCESS_FILE" \
     SCRIPT_TIMEOUT_S "$SCRIPT_TIMEOUT_S"
 }
 
-write_installer() {
-  install_log=$(print_install_log_path)
-  mkdir -p "$WRAPPER_DIR" "${install_log%/*}" &&
-    print_offline_systemctl_script >"$WRAPPER_DIR/systemctl" &&
-    chmod 755 "$WRAPPER_DIR" "$WRAPPER_DIR/systemctl" &&
-    print_installer_settings >"$INSTALLER_SCRIPT" &&
-    print_install_packages_script >>"$INSTALLER_SCRIPT" &&
-    sync "$WRAPPER_DIR/systemctl" "$INSTALLER_SCRIPT"
-}
-
-# Succeeds also if systemd does not answer.
-is_installer_active() {
-  case $(print_unit_property "$INSTALLER_UNIT.service" ActiveState) in inactive | failed) return 1 ;; esac
-}
+is_installer_active() { is_unit_busy "$INSTALLER_UNIT"; }
 
 stop_installer_timer() { timeout -k 1 20 systemctl stop "$INSTALLER_UNIT.timer" 2>/dev/null || [ $? = 5 ]; }
 
@@ -68,8 +45,7 @@ start_installer() {
   installer_argument=$1
   shift
   stop_installer_timer || return 1
-  is_installer_active ||
-    timeout -k 1 30 systemd-run --quiet --collect "--unit=$INSTALLER_UNIT" "$@" sh "$INSTALLER_SCRIPT" "$installer_argument"
+  is_installer_active || start_transient_unit "$INSTALLER_UNIT" "$@" sh "$INSTALLER_SCRIPT" "$installer_argument"
 }
 
 restart_installer_timer() {

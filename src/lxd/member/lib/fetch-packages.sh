@@ -1,20 +1,13 @@
 # Downloads one version of the product's installed Debian packages with its dependencies, and extracts the daemon's binary.
 . lib/apt.sh
 . lib/apt-checks.sh
-. lib/fetch-snap.sh
+. lib/download.sh
 . lib/pending-updates.sh
 . lib/staging.sh
 
 # The free space that unpacking needs, with new dependencies such as QEMU: 512 MiB.
 UNPACK_BYTES=536870912
 APT_UPDATE_LOG="$STAGING_DIR/update.log"
-
-# run_apt ARGUMENT...: cancel-staging can end it.
-run_apt() {
-  exec_apt "$@" &
-  await_download $!
-  return "$download_exit_code"
-}
 
 # Sets $sources to `current`, to `failed` if any source could not be updated, or to `none` if none has the package.
 # Only current lists show that there is no newer version.

@@ -4,6 +4,7 @@
 # have a proxy in its environment. Both methods resume an interrupted download.
 #
 # The caller sets $target_revision, and the destinations $staged_snap and $staged_assertions.
+. lib/download.sh
 . lib/snapd.sh
 . lib/upgrade-paths.sh
 
@@ -12,21 +13,6 @@ MAX_DOWNLOAD_ATTEMPTS=3
 DOWNLOAD_OUTPUT_FILE="$STAGING_DIR/.said"
 DOWNLOAD_HEADERS_FILE="$STAGING_DIR/.heads"
 DOWNLOAD_TOKEN_FILE="$STAGING_DIR/.token"
-
-# await_download PID: waits until the process exits, and sets $download_exit_code. If cancel-staging has created its
-# file, the download is killed.
-await_download() {
-  while kill -0 "$1" 2>/dev/null; do
-    if [ -e "$STAGING_DIR/cancel" ]; then
-      kill "$1"
-      wait "$1"
-      refused reason=cancelled
-    fi
-    sleep 0.2
-  done
-  wait "$1"
-  download_exit_code=$?
-}
 
 download_from_store() {
   snap download lxd --revision="$target_revision" --target-directory="$STAGING_DIR" >"$DOWNLOAD_OUTPUT_FILE" 2>&1 &

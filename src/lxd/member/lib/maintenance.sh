@@ -1,24 +1,16 @@
 # What the steps of an evacuation, a restore and a reboot share: requests to the local LXD, this member's row in the
 # nodes table, and the instances that belong to it. The steps act only on the member on which they run, so none of them
 # takes a member's name for a change.
-#
-# The work of these steps outlasts one call. A call waits for at most $POLL_WAIT_SECONDS, and Lockstep then repeats the
-# postcondition check, which may also end with `failed`.
 . lib/daemon.sh
+. lib/polled-step.sh
 . lib/server-info.sh
 . lib/sql.sh
 
 MAINTENANCE_DIR="$LOCKSTEP_DIR/maintenance"
-POLL_WAIT_SECONDS=10
 STATUS_WAIT_SECONDS=5
 # The end of an entry for `select_instance`, from the tables `instances` and `projects p`.
 INSTANCE_NAMES_SQL="hex(p.name) || ':' || hex(instances.name) || ':' || \
 CASE p.name WHEN 'default' THEN '' ELSE p.name || '/' END || instances.name"
-
-# still_pending [key=value...]: ends a step or its check while the awaited condition does not hold yet.
-still_pending() {
-  if [ "$MODE" = check ]; then cannot_tell "$@"; else waiting "$@"; fi
-}
 
 # call_lxd_api SECONDS METHOD PATH [BODY]: sets $lxd_response to LXD's JSON. Returns 1 and sets $lxd_error if the
 # request or the operation that it describes has failed, and 2 after the time limit.
@@ -191,12 +183,6 @@ scan_stopped_instances() {
       off) changed_labels="$changed_labels,$instance_label" ;;
     esac
   done
-}
-
-# print_label_value KEY LABELS: prints a result value for labels that are each preceded by a comma.
-print_label_value() {
-  labels=${2#,}
-  if [ "${#labels}" -le 200 ]; then printf '%s=%s' "$1" "$labels"; else printf '%s=%.197s...' "$1" "$labels"; fi
 }
 
 # open_maintenance_dir: opens the directory as descriptor 9, which is locked while a step works.

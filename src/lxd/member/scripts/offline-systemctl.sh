@@ -1,4 +1,4 @@
-# Replaces systemctl for the packages' scripts while install-packages.sh runs. Its directory is first in their PATH.
+# Replaces systemctl for the packages' scripts while an installer runs. Its directory is first in their PATH.
 #
 # SYSTEMD_OFFLINE makes the real systemctl ignore every start, stop and restart. That alone breaks two kinds of calls:
 # systemd 257 rejects `enable --now`, and an ignored query succeeds, so a script would wait for a daemon that is down.
@@ -13,6 +13,11 @@ for word; do
   esac
   set -- "$@" "$word"
 done
+
+# The units that were meant to start or restart are noted, because they may still run the old version.
+case " $* " in
+  *start\ *) echo "$*" >>"${RESTART_LOG:-/dev/null}" ;;
+esac
 
 PATH=${PATH##*"${0%/*}:"}
 exec systemctl "$@"

@@ -1,5 +1,6 @@
 # Reboots this host, provided that it is evacuated, runs no instance, and still has the boot ID that the plan saw. The
 # ID changes with every boot, so the same call can never reboot a host twice. The step is done once the ID differs.
+# Without `boot`, it is the boot in which this run first requested the reboot.
 . lib/inhibitors.sh
 . lib/reboot-request.sh
 . lib/resources.sh
@@ -7,13 +8,14 @@
 define_reboot() {
   describe reboot change
   required run is_run_id; run_id=$value
-  required boot is_boot_id; planned_boot=$value
+  optional boot is_boot_id; planned_boot=$value
 }
 
-# Sets $current_boot.
+# Sets $current_boot, and $planned_boot if the call has none.
 read_current_boot() {
   current_boot=$(first_line "$PROC/sys/kernel/random/boot_id")
-  value=$current_boot
+  load_reboot_request
+  planned_boot=${planned_boot:-${requested_boot:-$current_boot}} value=$current_boot
   is_boot_id
 }
 

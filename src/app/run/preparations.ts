@@ -1,6 +1,6 @@
 /**
- * Tracks the upgrades that are being prepared, at most one per cluster. They have no run yet, so `abort` finds them
- * here.
+ * Tracks the upgrades and host updates whose files are being staged, at most one per cluster. They have no run yet, so
+ * `abort` finds them here.
  */
 import type { ClusterName } from '../../domain/common/ids.ts';
 import { lxdCommand, richText } from '../../domain/common/rich-text.ts';
@@ -8,14 +8,20 @@ import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import { formatPerson } from '../../domain/common/person.ts';
 import { formatRefusedActionTitle } from '../../messages/answers/refusal-titles.ts';
 import { STAGING_CARD } from '../../messages/cards/staging.ts';
-import { refuse } from '../context/error-replies.ts';
+import { refuse, renderRefusal } from '../context/error-replies.ts';
 import { buildClusterRefusal, findRoleRefusal, visibleClusters } from '../context/role-checks.ts';
 import type { CommandContext } from '../context/command-context.ts';
 import type { AppDeps } from '../context/deps.ts';
 import { message, text } from '../../chat/build.ts';
+import type { Action } from '../../chat/message.ts';
+import { abortedMessage } from '../../chat/views/staging.ts';
+import { raceWithAbort } from '../../ports/abortable.ts';
+import type { RenderedMessage } from '../../ports/chat.ts';
+import { buildCommandActions } from '../button-tokens/command-button.ts';
+import { cleanUpStagedFiles } from '../staged-snaps/cleanup.ts';
 import { isEnded } from '../../domain/run/run.ts';
 import { formatWhichRunTitle } from '../../messages/answers/run-selection.ts';
-import { listRecentRuns } from '../run/visible-runs.ts';
+import { listRecentRuns } from './visible-runs.ts';
 import { includesCluster, includesRun } from '../context/place.ts';
 
 const preparations = new WeakMap<AppDeps, Map<ClusterName, AbortController>>();
@@ -27,15 +33,53 @@ function getPreparations(deps: AppDeps): Map<ClusterName, AbortController> {
 }
 
 /**
- * Registers an upgrade that is being prepared. Returns a signal whose abort reason is the user who aborted, or null if
- * an upgrade is already being prepared for the cluster.
+ * Runs `prepare` unless the cluster has a preparation already, and then removes the files that no run needs. The
+ * signal's abort reason is the user who aborted.
  */
-export function beginPreparation(deps: AppDeps, cluster: ClusterName): AbortSignal | null {
-  const all = getPreparations(deps);
-  if (all.has(cluster)) return null;
+export async function runPreparation(
+  ctx: CommandContext,
+  cluster: ClusterConfig,
+  refusalTitle: string,
+  prepare: (aborted: AbortSignal) => Promise<void>,
+): Promise<void> {
+  const { deps } = ctx;
+  if (getPreparations(deps).has(cluster.name)) {
+    const reason = { code: 'run-active', text: STAGING_CARD.already(cluster.name) } as const;
+    return refuse(ctx, refusalTitle, buildClusterRefusal(cluster, [reason], lxdCommand('runs')));
+  }
   const controller = new AbortController();
-  all.set(cluster, controller);
-  return controller.signal;
+  getPreparations(deps).set(cluster.name, controller);
+  const prepareAndCleanUp = async (): Promise<void> => {
+    try {
+      await prepare(controller.signal);
+    } finally {
+      endPreparation(deps, cluster.name, controller.signal);
+      await cleanUpStagedFiles(deps);
+    }
+  };
+  const preparing = prepareAndCleanUp();
+  if (ctx.address.platform !== 'console') return preparing;
+  // The console handles one line at a time. Return to the prompt when the user stops waiting, so that they can type
+  // `abort`.
+  preparing.catch((cause: unknown) => {
+    if (ctx.detached.aborted) deps.log.error('staging failed', { cluster: cluster.name }, cause);
+  });
+  await raceWithAbort(preparing, ctx.detached);
+}
+
+export function buildAbortActions({ tokenKey }: AppDeps, cluster: ClusterName): readonly Action[] {
+  return buildCommandActions(tokenKey, [{ label: 'Abort', line: `abort --staging ${cluster}` }]);
+}
+
+/** The data is a refusal, so that a script can tell that no plan was made. `command` repeats the request. */
+export function renderAborted(
+  cluster: ClusterConfig,
+  aborted: AbortSignal,
+  { refusalTitle, command }: { readonly refusalTitle: string; readonly command: string },
+): RenderedMessage {
+  const card = abortedMessage(cluster.name, String(aborted.reason), command);
+  const reason = { code: 'not-staged', text: card.summary } as const;
+  return { ...renderRefusal(refusalTitle, buildClusterRefusal(cluster, [reason], lxdCommand(command))), message: card };
 }
 
 /**

@@ -1,0 +1,34 @@
+/**
+ * A stage with `ifRebootDue` runs only if a reboot is due on one of those members. The stages with the same members are
+ * decided together, at the gate of the first.
+ *
+ * Invariant: once one of them is skipped, all are, and once one has begun, none is.
+ */
+import type { Plan } from '../plan/plan.ts';
+import type { PlanStage } from '../plan/step.ts';
+import type { Run } from './run.ts';
+import { isSkipped, listStageRecords, mayHaveTakenEffect } from './steps.ts';
+
+export type StageDecision = 'runs' | 'skipped' | 'undecided';
+
+export function getStageDecision(run: Run, stage: PlanStage): StageDecision {
+  if (stage.ifRebootDue === undefined) return 'runs';
+  const listRecords = (stages: readonly PlanStage[]) => stages.flatMap((each) => listStageRecords(run, each));
+  const wider = run.plan.stages.filter((other) => covers(other, stage));
+  if (listRecords(wider).some(isSkipped)) return 'skipped';
+  return listRecords(wider.filter((other) => covers(stage, other))).some(mayHaveTakenEffect) ? 'runs' : 'undecided';
+}
+
+/** Lists the stages that are skipped together with this one, which includes those of each single member. */
+export function listCoveredStages({ stages }: Plan, stage: PlanStage): readonly PlanStage[] {
+  return stages.filter((other) => covers(stage, other));
+}
+
+function covers({ ifRebootDue: wide = [] }: PlanStage, { ifRebootDue: narrow }: PlanStage): boolean {
+  return narrow?.every((member) => wide.includes(member)) === true;
+}
+
+/** Returns the plan as the run has executed it. */
+export function withoutSkippedStages(run: Run): Plan {
+  return { ...run.plan, stages: run.plan.stages.filter((stage) => !listStageRecords(run, stage).some(isSkipped)) };
+}

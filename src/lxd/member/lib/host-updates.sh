@@ -1,0 +1,73 @@
+# The host updates that are staged for a run. apt works on its own copy of the sources and the package lists, so nothing
+# that happens to the mirror or to the host's lists changes what an approved run installs.
+. lib/apt-checks.sh
+. lib/installer-unit.sh
+. lib/pending-updates.sh
+. lib/polled-step.sh
+. lib/saved-settings.sh
+. lib/staging-space.sh
+
+UPDATES_DIR="$ROOT/var/cache/lockstep-updates"
+UPDATES_UNIT=lockstep-updates
+
+# use_updates_dir DIRECTORY: points apt, its log and the cancellation of downloads away from an upgrade's files.
+use_updates_dir() {
+  APT_DIR=$1 STAGING_DIR=$1 APT_LOG="$1/apt.log"
+  APT_OPTIONS="-o Dir::State::Lists=$1/lists -o Dir::Cache=$1 -o Dir::Cache::Archives=$1/archives -o Dir::Log::Planner= \
+-o Dir::Etc::SourceList=$1/sources.list -o Dir::Etc::SourceParts=$1/sources.list.d -o APT::Keep-Downloaded-Packages=true"
+  # One line NAME VERSION SHA256 FILE for each package, sorted. The approval covers the first three fields.
+  manifest_file="$1/manifest"
+}
+
+# Opens the directory as descriptor 9, and locks it against a second call. Fails if there is none.
+lock_updates_dir() {
+  [ ! -L "$APT_DIR" ] || foreign reason=link
+  [ -d "$APT_DIR" ] || return 1
+  exec 9<"$APT_DIR"
+  flock -w 15 9 || waiting reason=updates-busy
+}
+
+# Prints the staged files that are missing or do not have their hash. apt itself compares only the size.
+print_changed_files() {
+  awk '{ print $3 "  " $4 }' "$manifest_file" | (cd "$APT_DIR/archives" && sha256sum --check 2>/dev/null) |
+    sed -n 's/: FAILED.*//p'
+}
+
+require_approved_files() {
+  [ -s "$manifest_file" ] && [ -d "$APT_DIR/archives" ] || refused reason=updates-gone
+  [ "$(cut -d ' ' -f 1-3 "$manifest_file" | sha256sum | cut -c 1-64)" = "$approved_sha256" ] || refused reason=updates-replaced
+  changed_files=$(print_changed_files | cut -d _ -f 1 | paste -s -d ,)
+  [ -z "$changed_files" ] || refused reason=updates-changed "$(print_label_value packages "$changed_files")"
+}
+
+# require_boot_space NAMES: apt does not check /boot, and a kernel that does not fit is left without an initrd. The files
+# of the running kernel are the estimate for a new one.
+require_boot_space() {
+  printf '%s\n' "$1" | grep -qE '^(linux-image-(unsigned-)?[0-9]|(proxmox|pve)-kernel-[0-9]|linux-image-.*zabbly)' || return 0
+  kernel_bytes=$(stat -c %s "$ROOT"/boot/*"-$(first_line "$PROC/sys/kernel/osrelease")" 2>/dev/null |
+    awk '{ sum += $1 } END { printf "%.0f", sum }')
+  [ "$kernel_bytes" = 0 ] || require_staging_space "$ROOT/boot" "$kernel_bytes" /boot boot-full
+}
+
+# print_new_packages LINES: prints the names of the new packages among lines that begin with NAME FROM.
+print_new_packages() { printf '%s\n' "$1" | awk '$2 == "-" { print $1 }'; }
+
+# Prints the packages that apt's simulation has kept back, because they are held or phased, or would remove another.
+print_kept_packages() {
+  printf '%s\n' "$simulation" | awk '/^[^ ]/ { is_kept = /kept back|due to phasing/; next }
+    is_kept { for (i = 1; i <= NF; i++) print $i }'
+}
+
+# An upgrade that is prepared still needs the wrapper.
+remove_staged_updates() {
+  is_unit_busy "$UPDATES_UNIT" && waiting reason=apt-running
+  rm -rf "$APT_DIR" || failed reason=remove
+  [ -e "$SAVED_SETTINGS_FILE" ] || rm -rf "$WRAPPER_DIR"
+}
+
+# print_list_values KEY LINES: prints the number of lines, and as many of them as a value holds.
+print_list_values() {
+  [ -n "$2" ] || return 0
+  printf '%s-count=%s ' "$1" "$(echo "$2" | wc -l)"
+  print_label_value "$1" "$(echo "$2" | tr -c '\n!-+.-}-' _ | paste -s -d ,)"
+}

@@ -1,0 +1,24 @@
+# Installs the approved host updates, and writes apt's exit code to $OUTCOME_FILE. It follows its settings and
+# run-offline.sh.
+export RESTART_LOG UCF_FORCE_CONFFOLD=1 APT_LISTCHANGES_FRONTEND=none
+
+# A service that a package wanted to restart still runs the old version, also if it is a script, which no mapped file shows.
+request_reboot_for_services() {
+  [ -f "$RESTART_LOG" ] || return 0
+  tr ' ' '\n' <"$RESTART_LOG" | grep -vE '^(-|$)|start$' | sort -u | while read -r unit; do
+    case $(systemctl show --value --property=MainPID "$unit" 2>/dev/null) in
+      [1-9]*) [ -e "$REBOOT_FLAG" ] || echo '*** System restart required ***' >"$REBOOT_FLAG" ;;
+    esac
+  done
+}
+
+exec >>"$INSTALL_LOG" 2>&1
+# unattended-upgrades releases dpkg's lock between its steps, but its job holds this one until it ends.
+exec 4>>"$DAILY_LOCK"
+flock -w 600 4
+configure_unfinished 4>&-
+# shellcheck disable=SC2086 # The command is split on purpose.
+run_apt_offline $UPDATES_COMMAND 4>&-
+apt_status=$?
+request_reboot_for_services
+echo "$apt_status" >"$OUTCOME_FILE"

@@ -1,0 +1,133 @@
+# Installs the approved updates while the instances keep running. apt may choose only among the approved versions, and
+# skips a package that has since been held, removed or updated further. It runs in a unit of its own, so dpkg is not
+# interrupted when Lockstep or its connection goes away. No service is restarted.
+. lib/host-updates.sh
+# ShellCheck checks this one on its own.
+# shellcheck source=/dev/null
+. scripts/install-updates.sh
+
+UPDATES_LOCK_WAIT_S=120
+# A package script may build ZFS for a new kernel.
+UPDATES_SCRIPT_TIMEOUT_S=3000
+UPDATES_COMMAND='upgrade -qy --with-new-pkgs --no-remove --fix-broken'
+
+define_install_updates() {
+  describe packages change
+  required run is_run_id; run_id=$value
+  required sha256 is_sha256; approved_sha256=$value
+}
+
+# The run's own directory has these files, which outlast the staged ones.
+select_update_records() {
+  use_updates_dir "$UPDATES_DIR"
+  record_dir="$LOCKSTEP_DIR/$run_id"
+  # NAME FROM VERSION for each package that an attempt was to install. The first attempt creates `updates-began`.
+  attempted_file="$record_dir/updates-attempted"
+  # `running` from just before the unit starts, then apt's exit code.
+  outcome_file="$record_dir/updates-outcome"
+}
+
+# The host's own pins were applied when the updates were selected.
+restrict_apt_to_manifest() {
+  awk '{ printf "Package: %s\nPin: version %s\nPin-Priority: 990\n\n", $1, $2 }
+    END { print "Package: *\nPin: release *\nPin-Priority: -1" }' "$manifest_file" >"$APT_DIR/approved.pref" || failed reason=write
+  APT_OPTIONS="$APT_OPTIONS -o Dir::Etc::Preferences=$APT_DIR/approved.pref -o Dir::Etc::PreferencesParts=/dev/null \
+-o APT::Get::Always-Include-Phased-Updates=true"
+}
+
+# Sets $installations to what apt would install now.
+require_approved_installations() {
+  # shellcheck disable=SC2086 # The command is split on purpose.
+  (exec_apt $UPDATES_COMMAND --simulate) || finish_with_apt_error "$APT_LOG" refused reason=updates-conflict
+  installations=$(parse_installations <"$APT_LOG")
+  unapproved=$(echo "$installations" | awk 'FILENAME != "-" { is_approved[$1, $2] = 1; next }
+    NF > 0 && !(($1, $3) in is_approved) { printf ",%s", $1 }' "$manifest_file" -)
+  [ -z "$unapproved" ] || refused reason=updates-conflict "$(print_label_value packages "$unapproved")"
+}
+
+start_updates_installer() {
+  write_installer_script "$APT_DIR/install" print_install_updates_script \
+    UPDATES_COMMAND "$UPDATES_COMMAND" \
+    OUTCOME_FILE "$outcome_file" \
+    RESTART_LOG "$record_dir/updates-restarts" \
+    REBOOT_FLAG "$ROOT/var/run/reboot-required" \
+    DAILY_LOCK "$ROOT/var/lib/apt/daily_lock" \
+    SCRIPT_TIMEOUT_S "$UPDATES_SCRIPT_TIMEOUT_S" || failed reason=write
+  [ -e "$record_dir/updates-began" ] || : >"$record_dir/updates-began"
+  echo "$installations" >>"$attempted_file" && echo running >"$outcome_file" && sync "$outcome_file" || failed reason=write
+  start_transient_unit "$UPDATES_UNIT" sh "$APT_DIR/install" 9<&- || failed reason=systemctl
+}
+
+# Prints NAME and one of these for each approved package: `installed` by this run, `present` if it already had this
+# version or a later one, or `skipped`. A new dependency that is no longer needed has no line.
+print_update_states() {
+  # shellcheck disable=SC2016 # dpkg-query expands its own format.
+  dpkg-query -W -f '${Package} ${Architecture} ${Version} ${db:Status-Status}\n' |
+    awk -v native="$(dpkg --print-architecture)" -v attempted="$attempted_file" '
+      FILENAME == "-" { if ($4 == "installed") version[$2 == native || $2 == "all" ? $1 : $1 ":" $2] = $3; next }
+      FILENAME == attempted { is_attempted[$1] = 1; next }
+      $1 in version { print $1, $2, version[$1], ($1 in is_attempted) }' - "$attempted_file" "$manifest_file" |
+    while read -r package_name approved_version current_version is_attempted; do
+      if [ "$current_version" = "$approved_version" ] && [ "$is_attempted" = 1 ]; then
+        echo "$package_name installed"
+      elif dpkg --compare-versions "$current_version" ge "$approved_version"; then
+        echo "$package_name present"
+      else
+        echo "$package_name skipped"
+      fi
+    done
+}
+
+# dpkg and ucf put the package's version beside a configuration file that they keep.
+print_kept_files() {
+  find "$ROOT/etc" \( -name '*.dpkg-dist' -o -name '*.ucf-dist' \) -newercc "$record_dir/updates-began" 2>/dev/null |
+    sort | cut -c "$((${#ROOT} + 1))-"
+}
+
+report_installed_updates() {
+  update_states=$(print_update_states)
+  # shellcheck disable=SC2046 # The values have no spaces, and `set -f` prevents wildcard expansion.
+  set -f && finish_done "installed=$(echo "$update_states" | grep -c ' installed$')" \
+    $(print_list_values present "$(echo "$update_states" | sed -n 's/ present$//p')") \
+    $(print_list_values skipped "$(echo "$update_states" | sed -n 's/ skipped$//p')") \
+    $(print_list_values kept "$(print_kept_files)")
+}
+
+await_updates_installer() {
+  deadline=$(($(date +%s) + POLL_WAIT_SECONDS))
+  while is_unit_busy "$UPDATES_UNIT"; do
+    [ "$(date +%s)" -lt "$deadline" ] || still_pending reason=apt-running
+    sleep 0.3
+  done
+  case $(first_line "$outcome_file") in
+    0) report_installed_updates ;;
+    running) failed reason=updates-interrupted ;;
+  esac
+  if tail -n 200 "$(print_install_log_path)" | awk '/^== / { is_full = 0 } /No space left on device/ { is_full = 1 } END { exit !is_full }'; then
+    finish_with_apt_error "$(print_install_log_path)" failed reason=updates-no-space
+  fi
+  finish_with_apt_error "$(print_install_log_path)" failed reason=updates-failed
+}
+
+run_install_updates() {
+  select_update_records
+  lock_updates_dir || refused reason=updates-gone
+  if ! is_unit_busy "$UPDATES_UNIT" && [ "$(first_line "$outcome_file")" != 0 ]; then
+    await_dpkg_lock "$UPDATES_LOCK_WAIT_S" || finish_with_apt_error "$APT_LOG" refused reason=dpkg-locked
+    require_approved_files
+    restrict_apt_to_manifest
+    require_approved_installations
+    require_boot_space "$(print_new_packages "$installations")"
+    start_updates_installer
+  fi
+  exec 9<&-
+  await_updates_installer
+}
+
+# A call that has lost its connection may still be preparing the installation.
+check_install_updates() {
+  select_update_records
+  [ ! -d "$APT_DIR" ] || flock -n "$APT_DIR" true || cannot_tell reason=updates-busy
+  [ -e "$outcome_file" ] || not_done
+  await_updates_installer
+}

@@ -1,0 +1,207 @@
+/** The text that `reboot` and `update-hosts` share. */
+import type { Fate, StopNote } from '../../domain/maintenance/stop-results.ts';
+import { getPackaging, type Packaging } from '../../domain/observation/packaging.ts';
+import type { EvacuationOptions, RebootExpectation, RebootTypes } from '../../domain/plan/operations/evacuation.ts';
+import { includesNewInstances, type Plan } from '../../domain/plan/plan.ts';
+import type { StepKind } from '../../domain/plan/step-kinds.ts';
+import type { HostProgress } from '../../domain/run/host-progress.ts';
+import type { RunState } from '../../domain/run/run.ts';
+import { inflect, joinSentences, listTruncated, plural } from '../../text/grammar.ts';
+import { formatInstance, formatStopNote } from '../../text/stop-gate.ts';
+import { formatDuration } from '../../text/time.ts';
+import type { Impact } from '../procedure.ts';
+import {
+  formatEveryFate,
+  formatStopCount,
+  formatTargetChoice,
+  formatUnknownRebootNeed,
+  listCopyWarnings,
+  movesAny,
+} from './messages.ts';
+
+type RebootDetails = RebootTypes['details'];
+
+/** Describes the reboots of a plan. */
+export function describeReboots(
+  plan: Plan,
+  details: RebootDetails,
+  options: EvacuationOptions,
+): Omit<Impact, 'action'> & Required<Pick<Impact, 'warnings' | 'details'>> {
+  const pkg = getPackaging(plan);
+  const unknown = details.needUnknown ?? listExpecting(details, 'unknown');
+  return {
+    downtime: details.hasOutage
+      ? `The ${pkg.product} API is down on all members while the only database voter reboots.`
+      : `None for the ${pkg.product} API: the other members keep quorum.`,
+    instances: joinSentences(
+      isConditional(details)
+        ? formatConditionalInstances(details)
+        : `${formatStopCount(plan, options)}${formatInstances(details)}`,
+      formatLaterInstances(plan),
+    ),
+    rollback: `None. If a host is not back after ${formatDuration(details.returnTimeoutS * 1000)}, the run pauses.`,
+    warnings: [
+      ...listCopyWarnings(options, movesInstances(details)),
+      ...formatNotes(details, pkg),
+      ...formatGuests(details),
+      ...(unknown.length === 0 ? [] : [formatUnknownRebootNeed(unknown)]),
+    ],
+    details: [
+      ...details.hosts.flatMap(({ member, fates }) => formatEveryFate(member, fates)),
+      ...(movesInstances(details) ? [formatTargetChoice(pkg)] : []),
+      ...(isConditional(details) ? [WHEN_DUE] : []),
+      'Before each evacuation and each reboot, Lockstep checks that all members are online and that the host may stop.',
+      ...(details.settleS === 0
+        ? []
+        : [`Each member settles for ${formatDuration(details.settleS * 1000)} after its restore.`]),
+      ...(holdsRefreshes(plan) ? ['Snap refreshes of LXD are held during the run.'] : []),
+    ],
+  };
+}
+
+const WHEN_DUE =
+  'A reboot is due if the host has a new kernel or /var/run/reboot-required, or if one of its services runs a replaced library. Otherwise the steps for its reboot are skipped.';
+
+/** Whether each host reboots only if that is due at its turn. */
+export function isConditional({ hosts }: RebootDetails): boolean {
+  return hosts.some(({ expected }) => expected !== undefined);
+}
+
+export function listExpecting({ hosts }: RebootDetails, expectation: RebootExpectation): readonly string[] {
+  return hosts.filter(({ expected }) => expected === expectation).map(({ member }) => member);
+}
+
+/** Returns the end of a sentence about the hosts, which is empty for a single one. */
+export function formatHostOrder({ hosts, leader }: RebootDetails): string {
+  if (hosts.length === 1) return '';
+  return hosts.at(-1)?.member === leader ? `, one at a time and the leader ${leader} last` : ', one at a time';
+}
+
+export function formatEvacuatedHosts({ hosts }: RebootDetails): string | null {
+  const evacuated = hosts.filter(({ isEvacuated }) => isEvacuated).map(({ member }) => member);
+  return evacuated.length === 0 ? null : `Already evacuated, and not restored: ${listTruncated(evacuated)}.`;
+}
+
+/** `undecidable` are among `members`. */
+export function formatSkippedReboot(members: readonly string[], undecidable: readonly string[]): string {
+  const notDue = members.filter((member) => !undecidable.includes(member));
+  return joinSentences(
+    notDue.length === 0 ? null : `No reboot was due on ${listTruncated(notDue)}.`,
+    undecidable.length === 0 ? null : `Not rebooted: ${formatUnknownRebootNeed(undecidable)}`,
+  );
+}
+
+export function listHosts({ hosts }: RebootDetails): string {
+  return listTruncated(hosts.map(({ member }) => member));
+}
+
+export function formatScope(details: RebootDetails): string {
+  return details.hosts.length === 1 ? listHosts(details) : plural(details.hosts.length, 'member');
+}
+
+function movesInstances({ hosts }: RebootDetails): boolean {
+  return hosts.some(({ fates }) => movesAny(fates));
+}
+
+function holdsRefreshes({ stages }: Plan): boolean {
+  return stages.some(({ steps }) => steps[0]?.call.kind === 'hold-refreshes');
+}
+
+/** A note about storage that was not read stands once, with the members of all hosts' notes. */
+function formatNotes({ hosts }: RebootDetails, pkg: Packaging): readonly string[] {
+  const all = hosts.flatMap(({ notes }) => notes);
+  const widen = (note: StopNote): StopNote => {
+    if (note.kind !== 'zfs-module-unknown' && note.kind !== 'target-pools-unchecked') return note;
+    const members = all.flatMap((other) => (other.kind === note.kind ? other.members : []));
+    return { ...note, members: [...new Set(members)].toSorted() };
+  };
+  const sentences = hosts.flatMap(({ member, notes }) => notes.map((note) => formatStopNote(member, widen(note), pkg)));
+  return [...new Set(sentences)];
+}
+
+function formatGuests({ hosts }: RebootDetails): readonly string[] {
+  const names = hosts.flatMap(({ guests }) => guests.map(formatInstance));
+  return names.length === 0
+    ? []
+    : [
+        `Not moved back, because another member's evacuation displaced ${inflect(names.length, 'it', 'them')} earlier: ${listTruncated(names)}.`,
+      ];
+}
+
+const OUTCOMES: readonly (readonly [(fate: Fate) => boolean, string])[] = [
+  [({ kind }) => kind === 'unknown', 'unknown, and counted as interrupted'],
+  [({ kind }) => kind === 'stopped', 'stopped while the host reboots'],
+  [({ kind }) => kind === 'migrated', 'restarted twice, to move away and back'],
+  [({ kind }) => kind === 'live-migrated', 'moved live, away and back'],
+  [(fate) => fate.kind === 'moved' && fate.isStarted, 'not running, but started by the move (boot.autostart)'],
+];
+
+function formatInstances(details: RebootDetails): string {
+  return formatOutcomes(details) ?? 'No running instance is affected.';
+}
+
+function formatConditionalInstances(details: RebootDetails): string {
+  const outcomes = formatOutcomes(details);
+  return outcomes === null
+    ? formatInstances(details)
+    : `${outcomes} A host that is not rebooted keeps its instances running.`;
+}
+
+function formatOutcomes({ hosts }: RebootDetails): string | null {
+  const fates = hosts.flatMap((host) => host.fates);
+  const lines = OUTCOMES.flatMap(([matches, outcome]) => {
+    const names = fates.filter(({ fate }) => matches(fate)).map(formatInstance);
+    return names.length === 0 ? [] : `${listTruncated(names)}: ${outcome}.`;
+  });
+  return lines.length === 0 ? null : lines.join(' ');
+}
+
+/** A scheduled run is days away, so by then other instances may run. */
+function formatLaterInstances(plan: Plan): string | null {
+  if (includesNewInstances(plan))
+    return 'Any instance that starts later is interrupted too. If one would be lost, the run stops instead.';
+  return plan.startsAt === undefined
+    ? null
+    : 'If more instances run by then, the run does not start. To cover them, request it with --include-new-instances.';
+}
+
+function getActivities(pkg: Packaging): Readonly<Partial<Record<StepKind, string>>> {
+  return {
+    'install-updates': 'installing updates',
+    'site-check': 'running the site check',
+    evacuate: 'evacuating',
+    'set-noout': 'setting noout',
+    reboot: 'rebooting',
+    'await-online': `waiting for ${pkg.product}`,
+    'unset-noout': 'clearing noout',
+    'await-ceph': 'waiting for Ceph',
+    'await-ovn': 'waiting for OVN',
+    'await-peer': 'reconnecting',
+    restore: 'restoring',
+    settle: 'settling',
+  };
+}
+
+export const HOST_PROGRESS_COLUMNS = ['', 'members', 'progress'];
+
+/** Formats the cell of a host in the table on the run card. */
+export function formatHostProgress(host: HostProgress, runState: RunState, pkg: Packaging): string {
+  const { step, state, isUpdated } = host;
+  if (step === null) return state === 'done' ? formatFinishedHost(host) : 'not started';
+  const activity = formatActivity(step, state, runState, pkg);
+  return isUpdated ? `updated, ${activity}` : activity;
+}
+
+function formatFinishedHost({ isUpdated, isRebooted }: HostProgress): string {
+  if (isRebooted) return isUpdated ? 'updated and rebooted' : 'rebooted';
+  return isUpdated ? 'updated, not rebooted' : 'not rebooted';
+}
+
+const GATED_STEPS: ReadonlySet<StepKind> = new Set(['install-updates', 'evacuate', 'set-noout', 'reboot']);
+
+function formatActivity(step: StepKind, state: HostProgress['state'], runState: RunState, pkg: Packaging): string {
+  const activity = getActivities(pkg)[step] ?? step;
+  const isAtGate = state === 'pending' && GATED_STEPS.has(step);
+  if (runState === 'running') return isAtGate ? `checks before ${activity}` : activity;
+  return `${runState === 'paused' ? 'paused' : 'stopped'} ${state === 'pending' ? 'before' : 'while'} ${activity}`;
+}

@@ -1,0 +1,112 @@
+/**
+ * The operation `update-hosts` installs the staged updates on one host at a time while its instances keep running, and
+ * then reboots it if that is due. A request is planned once before staging, without packages, to find what else would
+ * refuse it.
+ */
+import type { RebootExpectation } from '../../domain/plan/operations/evacuation.ts';
+import { hashPackageList, type HostUpdates, isLoadedAtBoot } from '../../domain/plan/operations/host-updates.ts';
+import type { OperationRequest } from '../../domain/plan/operations/requests.ts';
+import type { ProcedureRules, Suggestion } from '../procedure.ts';
+import { GATE_WAIT_S } from '../shared/evacuation.ts';
+import type { PlannerContext, ReachedMember } from '../shared/planner-context.ts';
+import { type Reason, refuseIf } from '../shared/reasons.ts';
+import { buildRebootStages, withRebootProtection } from '../shared/reboot-stages.ts';
+import {
+  checkRebootDue,
+  describeHosts,
+  guardHosts,
+  guardReadings,
+  ROLLING_REBOOT_RULES,
+  selectHosts,
+  suggestForHosts,
+} from '../shared/rolling-reboot.ts';
+import { getPlanRunId, type StageDraft } from '../shared/stage-drafts.ts';
+
+type UpdateRequest = OperationRequest<'update-hosts'>;
+
+/** Allows for building ZFS for a new kernel on a slow host. */
+const INSTALL_TIMEOUT_S = 7200;
+
+export const updateHosts: ProcedureRules<'update-hosts'> = {
+  ...ROLLING_REBOOT_RULES,
+  findBlockers,
+  suggest,
+  stages: buildStages,
+  details: (context, request) => ({
+    ...describeHosts(context, request, (host) => forecastReboot(context, host)),
+    updates: selectHosts(context, request).flatMap((host) => findUpdates(context, host) ?? []),
+  }),
+};
+
+/** Returns undefined before staging. */
+function findUpdates({ input }: PlannerContext, { member }: ReachedMember): HostUpdates | undefined {
+  const approved = input.approved?.operation?.details;
+  if (approved !== undefined && 'updates' in approved) return approved.updates.find((host) => host.member === member);
+  const staged = input.updates?.get(member);
+  return staged?.ok === true ? staged.value : undefined;
+}
+
+function forecastReboot(context: PlannerContext, host: ReachedMember): RebootExpectation {
+  const packages = findUpdates(context, host)?.packages ?? [];
+  return packages.some((each) => each.isLoaded || isLoadedAtBoot(each)) ? 'reboot' : checkRebootDue(context, host);
+}
+
+function findBlockers(context: PlannerContext, request: UpdateRequest): readonly Reason[] {
+  const unread = guardReadings(context, request);
+  if (unread.length > 0) return unread;
+  const unstaged = guardStaging(context, request);
+  return unstaged.length > 0 ? unstaged : guardHosts(context, request, (host) => forecastReboot(context, host));
+}
+
+/** Refuses if staging has failed on a host, or has found nothing to install while no reboot is due either. */
+function guardStaging(context: PlannerContext, request: UpdateRequest): readonly Reason[] {
+  const { updates: staged } = context.input;
+  if (staged === undefined) return [];
+  const failures = [...staged].flatMap(([member, result]): readonly Reason[] =>
+    result.ok ? [] : [{ code: 'not-staged', says: { of: 'updates-not-staged', member, failure: result.error } }],
+  );
+  if (failures.length > 0) return failures;
+  const updates = [...staged.values()].flatMap((result) => (result.ok ? [result.value] : []));
+  const hasWork =
+    updates.some(({ packages }) => packages.length > 0) ||
+    selectHosts(context, request).some((host) => checkRebootDue(context, host) === 'reboot');
+  const isSecurityOnly = request.options.security === true;
+  return refuseIf(!hasWork, 'nothing-to-do', { of: 'no-updates', updates, isSecurityOnly });
+}
+
+function suggest(context: PlannerContext, request: UpdateRequest, reasons: readonly Reason[]): Suggestion | null {
+  if (reasons[0]?.code === 'nothing-to-do') return null;
+  if (reasons[0]?.code !== 'not-staged') return suggestForHosts(context, request, reasons, findBlockers);
+  return { hint: 'fix', command: { ...request, cluster: context.input.cluster.name } };
+}
+
+function buildStages(context: PlannerContext, request: UpdateRequest): readonly StageDraft[] {
+  const { options } = request;
+  const run = getPlanRunId(context);
+  const hosts = selectHosts(context, request);
+  const listPackages = (host: ReachedMember): HostUpdates['packages'] => findUpdates(context, host)?.packages ?? [];
+  const changing = hosts.filter((host) => listPackages(host).length > 0);
+  const buildInstallStage = (host: ReachedMember): StageDraft => ({
+    members: changing.includes(host) ? [host] : [],
+    paramsFor: () => ({
+      kind: 'install-updates',
+      run,
+      sha256: hashPackageList(listPackages(host)),
+      waitS: INSTALL_TIMEOUT_S,
+    }),
+    gate: { check: 'cluster-healthy', member: host.member, waitS: GATE_WAIT_S, isCheckpoint: true },
+  });
+  return [
+    {
+      members: changing,
+      paramsFor: (host) => ({ kind: 'verify-updates', sha256: hashPackageList(listPackages(host)) }),
+    },
+    ...withRebootProtection(context, [
+      ...hosts.flatMap((host) => [
+        buildInstallStage(host),
+        ...buildRebootStages(context, host, { options, isConditional: true }),
+      ]),
+      { members: hosts, paramsFor: () => ({ kind: 'tidy-updates' }) },
+    ]),
+  ];
+}
