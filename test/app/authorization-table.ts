@@ -294,6 +294,7 @@ export const LINES: Readonly<Record<string, Row>> = {
   'evacuate prod m2': { stage: 'none', effect: 'nothing', ...OPERATE_HIDDEN },
   'restore prod m2': { stage: 'none', effect: 'nothing', ...OPERATE_HIDDEN },
   'reboot prod': { stage: 'none', effect: 'nothing', ...OPERATE_HIDDEN },
+  'update-hosts prod': { stage: 'none', effect: 'nothing', ...OPERATE_HIDDEN },
   'renew-certificate prod': { stage: 'none', effect: 'nothing', ...OPERATE_HIDDEN },
   'remove prod m3': { stage: 'none', effect: 'nothing', ...OPERATE_HIDDEN },
   'upgrade prod': { stage: 'none', effect: 'nothing', ...OPERATE_HIDDEN },

@@ -57,7 +57,7 @@ export const ROLLING_REBOOT_RULES = {
   declaresOutage: isOnlyVoter,
   targets: (context) => buildInstalledTargets(context, context.reached),
   effects: (context, request) => ({
-    instancesStopped: countInstances(context, request),
+    instancesStopped: countInstances(context, selectHosts(context, request), request.options),
     warnings: buildHealingWarnings(context),
   }),
   checkGate,
@@ -113,7 +113,7 @@ export function guardHosts(context: PlannerContext, request: HostRequest, foreca
       .flatMap(({ member }) => guardReturningDisks(context, member, options, 'recover-first')),
     ...(options['include-new-instances']
       ? []
-      : guardConfirmedCount(context, countInstances(context, request), { canIncludeNew: true })),
+      : guardConfirmedCount(context, countInstances(context, stopping, options), { canIncludeNew: true })),
   ];
 }
 
@@ -199,10 +199,8 @@ function findLeader({ reached }: PlannerContext): MemberName | null {
   return reached.find(({ member }) => member === leader)?.member ?? null;
 }
 
-function countInstances(context: PlannerContext, request: HostRequest): number {
-  return countInterrupted(
-    selectHosts(context, request).flatMap(({ member }) => assessHost(context, member, request.options).fates ?? []),
-  );
+function countInstances(context: PlannerContext, hosts: readonly ReachedMember[], options: EvacuationOptions): number {
+  return countInterrupted(hosts.flatMap(({ member }) => assessHost(context, member, options).fates ?? []));
 }
 
 export function describeHosts(
