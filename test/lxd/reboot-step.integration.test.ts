@@ -51,6 +51,19 @@ describeEachPackaging(({ members, commonDir }) => {
     expect(countReboots()).toBe(1);
   });
 
+  test('without a planned boot, reboots once for each run', () => {
+    const { root, countReboots } = createEvacuatedMember();
+    const step = { kind: 'reboot', run: RUN, waitS: 60 };
+    expect(runPostconditionCheck(root, step)).toBe('not-done');
+    expect(runStep(root, step)).toMatchObject({ status: 'waiting' });
+    expect(runStep(root, step)).toMatchObject({ status: 'waiting' });
+    root.put(BOOT_FILE, `${BOOT.replace(/1$/, '2')}\n`);
+    expect(runPostconditionCheck(root, step)).toBe('done');
+    expect(runStep(root, step)).toMatchObject({ status: 'already' });
+    expect(countReboots()).toBe(1);
+    expect(runPostconditionCheck(root, { ...step, run: 'r999999' })).toBe('not-done');
+  });
+
   test.each([
     ['is missing', null],
     ['is damaged', 'unknown\n'],

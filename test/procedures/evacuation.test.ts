@@ -2,109 +2,29 @@
 import { describe, expect, test } from 'vitest';
 import { requireMemberName } from '../../src/domain/common/ids.ts';
 import { err, ok } from '../../src/domain/common/result.ts';
-import type { MaintenanceFacts, MemberInstance } from '../../src/domain/observation/maintenance-facts.ts';
+import type { MemberInstance } from '../../src/domain/observation/maintenance-facts.ts';
 import type { MemberFacts } from '../../src/domain/observation/observation.ts';
 import { getPackaging } from '../../src/domain/observation/packaging.ts';
-import { checkStageGate, planOperation } from '../../src/planner/plan-operation.ts';
+import { checkStageGate } from '../../src/planner/plan-operation.ts';
 import { listRefusalCodes, type PlannerResult } from '../../src/planner/planner-result.ts';
 import { revalidatePlan } from '../../src/planner/revalidate.ts';
 import { STEP_TYPES } from '../../src/lxd/steps.ts';
-import {
-  buildDevice,
-  buildInstance,
-  buildMaintenance,
-  buildRaft,
-  buildWorkload,
-} from '../support/observation/maintenance.ts';
-import { withTestedLinks } from '../support/observation/links.ts';
+import { buildDevice, buildInstance, buildWorkload } from '../support/observation/maintenance.ts';
 import { aSnap, NO_LEFTOVERS } from '../support/observation/member-facts.ts';
-import type { MemberSpec } from '../support/observation/observation-spec.ts';
-import { buildObservation, NOW, UNREACHABLE } from '../support/observation/observation.ts';
-import { aPlanInput, requirePlan } from '../support/decisions/planning.ts';
+import { NOW, UNREACHABLE } from '../support/observation/observation.ts';
+import { requirePlan } from '../support/decisions/planning.ts';
 import { getMessages, getRules } from '../../src/procedures/index.ts';
 import { buildPlannerContext } from '../../src/procedures/shared/planner-context.ts';
-
-interface State {
-  readonly names?: readonly string[];
-  readonly leader?: string;
-  readonly evacuated?: string;
-  readonly members?: Readonly<Record<string, Omit<MemberSpec, 'name'>>>;
-  readonly facts?: Partial<MemberFacts>;
-  readonly hosts?: Readonly<Record<string, Partial<MaintenanceFacts>>>;
-  readonly input?: object;
-}
-
-const CURRENT_KERNEL = { running: '6.1.0-9-amd64', installed: [{ version: '6.1.0-9-amd64', installedAt: 0 }] };
-
-function buildInput({
-  names = ['m1', 'm2', 'm3'],
-  leader = 'm1',
-  evacuated,
-  members = {},
-  facts,
-  hosts,
-  input,
-}: State) {
-  const raft = buildRaft(...names.map((_, index) => (index > 0 && names.length === 2 ? 'spare' : 'voter')));
-  const clusterList = names.map((name) => ({
-    name,
-    url: null,
-    status: 'Online',
-    isLeader: name === leader,
-  }));
-  const observation = buildObservation({
-    members: names.map((name) => ({
-      name,
-      ...members[name],
-      facts: { raft, clusterList, ...facts, ...members[name]?.facts },
-    })),
-    row: evacuated === undefined ? {} : { [evacuated]: { state: 'evacuated' } },
-  });
-  return aPlanInput(withTestedLinks(observation), {
-    maintenance: buildMaintenance(hosts),
-    confirmStop: 'at-approval',
-    ...input,
-  });
-}
-
-function plan(line: string, state: State = {}): PlannerResult {
-  const [name, ...words] = line.split(' ');
-  const members = words.filter((word) => !word.startsWith('--')).map(requireMemberName);
-  const options = Object.fromEntries(
-    words.filter((word) => word.startsWith('--')).map((word) => [word.slice(2), true]),
-  );
-  return planOperation(buildInput(state), { name, members, options }, STEP_TYPES);
-}
-
-function listStages(result: PlannerResult): readonly string[] {
-  if (result.kind === 'refusal') return listRefusalCodes(result);
-  return result.plan.stages.map(({ steps, gate }) =>
-    [
-      steps[0].call.kind,
-      ...steps.map(({ member }) => member),
-      ...(gate === undefined ? [] : [`if ${gate.check}`]),
-    ].join(' '),
-  );
-}
-
-function listReboots(result: PlannerResult): readonly string[] {
-  return listStages(result).flatMap((stage) => /^reboot (\S+)/.exec(stage)?.[1] ?? []);
-}
-
-function listReasons(result: PlannerResult): readonly string[] {
-  return result.kind === 'plan'
-    ? []
-    : result.reasons.map(({ says }) => ('blocker' in says ? says.blocker.kind : says.of));
-}
-
-function describeImpact(result: PlannerResult) {
-  const planned = requirePlan(result);
-  return getMessages(planned.operation).describe(planned, planned.operation);
-}
-
-function withInstances(...instances: readonly Partial<MemberInstance>[]): Partial<MaintenanceFacts> {
-  return { workload: ok(buildWorkload({ instances: instances.map(buildInstance) })) };
-}
+import {
+  buildInput,
+  CURRENT_KERNEL,
+  describeImpact,
+  listReasons,
+  listReboots,
+  listStages,
+  plan,
+  withInstances,
+} from './host-plans.ts';
 
 const DISPLACED = {
   workload: ok(buildWorkload({ displaced: [{ project: 'default', name: 'web1', location: 'm3', wasRunning: true }] })),
