@@ -20,6 +20,12 @@ describe('the next boot', () => {
     return root;
   }
 
+  test('an online member has an uptime, which tells a new kernel from one that the boot loader has passed over', () => {
+    const root = createMember();
+    root.put('proc/uptime', '1234.50 99.00\n');
+    expect(probe(root)).toMatchObject({ ready: 'ready', uptimeMs: 1_234_500 });
+  });
+
   test('initrds are read only on a host with dpkg, and a journal that dpkg cannot read is unknown', () => {
     const root = createMember();
     root.put('boot/initrd.img-6.1.0', 'initrd');

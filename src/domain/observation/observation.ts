@@ -714,8 +714,8 @@ export interface MemberFacts extends ServiceFacts {
   readonly instanceErrors?: readonly InstanceError[];
   /** Oldest first. Absent if the journal shows none, or was not read. */
   readonly crashes?: readonly Crash[];
-  /** Read only if the daemon is not ready: how long the host has been up, and when a package's daemon was installed. */
   readonly uptimeMs?: number;
+  /** When a package's daemon was installed. Read only if the daemon is not ready. */
   readonly installedAt?: number;
   readonly instances: InstanceFacts | null;
   readonly lxcfsPid: number | null;

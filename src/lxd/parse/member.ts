@@ -242,7 +242,7 @@ export function parseMember(frame: ProbeFrame, context: ParseContext): ParsedMem
     autostart: parseAutostart(parts),
     clustered,
     ...readLogs(parts, context.patterns),
-    ...(ready !== 'ready' && parseRecentChanges(parts)),
+    ...parseRecentChanges(parts),
     instances: table?.instances ?? null,
     lxcfsPid: findLxcfsPid(files, table),
     lacks: files?.lacks ?? null,
