@@ -9,6 +9,7 @@ import { killDaemon } from './model/advance.ts';
 import { addCompletedChange } from './model/snapd.ts';
 import { requireBuild } from './model/world.ts';
 import type { Scenario, ScenarioActions } from './scenario-actions.ts';
+import { UPDATE_SCENARIOS } from './update-scenarios.ts';
 
 /** Downgrades every member, so that all of them fail the startup check and crash-loop. */
 function downgradeAll(actions: ScenarioActions): void {
@@ -323,6 +324,7 @@ export const SCENARIOS: readonly Scenario[] = [
       downgradeAll(actions);
     },
   },
+  ...UPDATE_SCENARIOS,
   ...DISASTER_SCENARIOS,
   {
     name: 'large',

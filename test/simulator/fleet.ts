@@ -7,14 +7,13 @@ import { ok } from '../../src/domain/common/result.ts';
 import { createFakeLocks } from '../support/engine/fake-locks.ts';
 import { flushEventLoop } from '../engine/model/gates.ts';
 import { callMember } from './model-steps.ts';
-import { addStagedPart, createUpgradePorts } from './model-staging.ts';
+import { addStagedPart, createStagingPorts } from './model-staging.ts';
 import { withRunHistory } from '../../src/app/status/run-history.ts';
 import { readMaintenanceFacts, readRaftLog, readRemovalFacts } from './model-readers.ts';
 import { createFailpoints } from '../../src/engine/failpoints.ts';
 import { processPendingApprovals } from '../../src/app/run/pending-approvals.ts';
 import { startWatch } from '../../src/app/watch/start-watch.ts';
 import { saveWatchSetting } from '../../src/app/watch/watch-settings.ts';
-import { REBOOT_REQUIRED_FILE } from '../../src/simulator/model/reboot.ts';
 import { simulate } from './simulation.ts';
 import { recordWebhookResult } from '../../src/app/watch/webhook-health.ts';
 import { aCluster } from '../support/observation/cluster.ts';
@@ -106,8 +105,6 @@ function createMemberPorts(sites, { clock, sleep, advanceTo }) {
       if (site.recordedPools[name] !== undefined) replaceLocalPool(parts, site.recordedPools[name]);
     }
     addStagedPart(site, parts);
-    if (site.file(name, REBOOT_REQUIRED_FILE) !== null)
-      add('files', `reboot-required yes\n${parts.get('files').bytes.toString()}`);
   };
   return {
     probe: async (cluster) => {
@@ -145,7 +142,6 @@ function createMemberPorts(sites, { clock, sleep, advanceTo }) {
       read: async ({ name }, members) =>
         members.map((member) => ({ member, log: readRaftLog(sites[name].world, sites[name].member(member)) })),
     },
-    ...createUpgradePorts(({ name }) => sites[name]),
   };
 }
 
@@ -167,7 +163,7 @@ export function startFleet(clusters, { slack, webhook }) {
   const sites = Object.fromEntries(clusters.map((one) => [one.name, createSite(one)]));
   const time = createTime(Object.values(sites));
   const { clock } = time;
-  const { probe, exec, maintenance, raftLogs, offers, stager } = createMemberPorts(sites, time);
+  const { probe, exec, maintenance, raftLogs } = createMemberPorts(sites, time);
   const [database, locks, errors] = [createMemoryStore(), createFakeLocks(clock), []];
   const failpoints = createFailpoints();
   for (const { name } of clusters.filter(({ isMonitored }) => isMonitored === false))
@@ -198,8 +194,7 @@ export function startFleet(clusters, { slack, webhook }) {
       app: {
         prober,
         timers,
-        offers,
-        stager,
+        ...createStagingPorts(({ name }) => sites[name], { exec }, timers),
         webhook,
         ...(clusters.some(({ hasMetrics }) => hasMetrics) && { metrics: recorder }),
       },

@@ -12,7 +12,8 @@ import { listExtensionNames } from '../../src/simulator/builds.ts';
 import { binaryPath } from '../../src/simulator/host/disk.ts';
 import { connect } from '../../src/simulator/model/network.ts';
 import { hasRow } from '../../src/simulator/model/operations.ts';
-import { getBootId } from '../../src/simulator/model/reboot.ts';
+import { getPackages, listUnfinished } from '../../src/simulator/model/packages.ts';
+import { getBootId, REBOOT_REQUIRED_FILE } from '../../src/simulator/model/reboot.ts';
 import type { SimulatedMember } from '../../src/simulator/model/types.ts';
 import { getGroup, getPaths, requireMember, requireBuild, type World } from '../../src/simulator/model/world.ts';
 import { listProcesses } from '../../src/simulator/processes.ts';
@@ -179,12 +180,29 @@ function collectDatabaseFiles(context: ToolContext, parts: Parts): void {
   }
 }
 
-function collectHost({ world, member, readFile }: ToolContext, parts: Parts): void {
+/** Mirrors `probe/boot.sh`, and returns its lines of the part `files`. */
+function collectBoot({ member, readFile }: ToolContext, parts: Parts): readonly string[] {
+  const packages = getPackages(member);
+  const unfinished = listUnfinished(packages).map((name) => `half-configured ${name}`);
+  addPart(parts, 'unfinished', [...unfinished, ...(packages.isInstalling ? ['busy'] : [])].join('\n'));
+  return [
+    `reboot-required ${readFile(REBOOT_REQUIRED_FILE) === null ? 'no' : 'yes'}`,
+    `kernel-running ${packages.runningKernel}`,
+    ...packages.kernels.flatMap(({ version, installedAt, hasInitrd, hasZfs }) => [
+      `kernel ${Math.floor(installedAt / 1000)} /boot/vmlinuz-${version}`,
+      `initrd ${version} ${hasInitrd ? 'present' : 'missing'}`,
+      `zfs-module /lib/modules/${version}/modules.dep:${Number(hasZfs)}`,
+    ]),
+  ];
+}
+
+function collectHost(context: ToolContext, parts: Parts): void {
+  const { world, member, readFile } = context;
   const processes = listProcesses(member);
   const paths = getPaths(member);
   const { hasSnapd } = getPackaging(member);
   const snapFiles = ['current', `state ${readFile(`${paths.common}/state`) ?? ''}`, 'lxd /snap/bin/lxd'];
-  const files = ['readable', ...(hasSnapd ? snapFiles : []), 'lacks'];
+  const files = ['readable', ...(hasSnapd ? snapFiles : []), ...collectBoot(context, parts), 'lacks'];
   addPart(parts, 'host', `${member.name} x86_64\n`);
   addPart(parts, 'files', files.join('\n'));
   const patch = readFile(paths.patch);

@@ -8,6 +8,7 @@ import { getRootPool } from '../../src/simulator/model/evacuation.ts';
 import { createMemoryDisk } from '../../src/simulator/model/memory-disk.ts';
 import { connect } from '../../src/simulator/model/network.ts';
 import { listRunningOperations } from '../../src/simulator/model/operations.ts';
+import { getPackages } from '../../src/simulator/model/packages.ts';
 import { canWrite } from '../../src/simulator/model/raft.ts';
 import { loadLog, readCurrentTerm } from '../../src/simulator/model/raft-log.ts';
 import { listNodeRows } from '../../src/simulator/model/tables.ts';
@@ -17,6 +18,7 @@ import { sendApiRequest } from '../../src/simulator/tools/api.ts';
 import { DESCRIPTIONS } from '../../src/simulator/tools/evacuation-api.ts';
 import { evaluateShell } from '../support/member/probe.ts';
 import { createContext } from './model-probe.ts';
+import { listSiteChecks } from './model-site-checks.ts';
 import { getBootId } from '../../src/simulator/model/reboot.ts';
 
 const ARCHITECTURE = 2;
@@ -66,7 +68,15 @@ export function measureVolumes({ instances }: SimulatedMember): readonly PoolVol
 }
 
 export function readMaintenanceFacts(world: World, member: SimulatedMember): MaintenanceFacts {
-  const host = { bootId: getBootId(world, member), frozen: ok([]), ceph: ok(null), ovn: ok([]) };
+  const [{ outdatedServices }, siteChecks] = [getPackages(member), listSiteChecks(world, member)];
+  const host = {
+    bootId: getBootId(world, member),
+    ...(outdatedServices.length > 0 && { outdatedServices }),
+    ...(siteChecks.length > 0 && { siteChecks }),
+    frozen: ok([]),
+    ceph: ok(null),
+    ovn: ok([]),
+  };
   if (!servesDatabase(world, member)) return { ...host, operations: err('no answer'), workload: err('no answer') };
   const running = new Set(member.instances.filter(({ pid }) => pid !== null).map(({ name }) => name));
   const operations = listRunningOperations(world, member);

@@ -1,6 +1,12 @@
-/** Stand-ins for what an upgrade needs before its plan: the store's offer, and the snap that is staged on each member. */
+/**
+ * Stand-ins for what an upgrade needs before its plan: the store's offer, and the snap that is staged on each member.
+ * Host updates are staged by the real stager.
+ */
 import type { ClusterConfig } from '../../src/domain/observation/cluster-config.ts';
 import type { ProbePart } from '../../src/lxd/parse/part.ts';
+import type { Timers } from '../../src/ports/system.ts';
+import type { Transport } from '../../src/ports/transport.ts';
+import { createStager } from '../../src/probe/stager.ts';
 import { requireBuild, requireMember, type World } from '../../src/simulator/model/world.ts';
 import { SNAP_HASH } from '../support/engine/staging.ts';
 import type { Simulation } from './simulation.ts';
@@ -14,7 +20,12 @@ export function addStagedPart({ world, builds }: Simulation, parts: Map<string, 
   parts.set('staged', { code: 0, bytes: Buffer.from(text) });
 }
 
-export function createUpgradePorts(findSimulation: (cluster: ClusterConfig) => Simulation) {
+export function createStagingPorts(
+  findSimulation: (cluster: ClusterConfig) => Simulation,
+  { exec }: Pick<Transport, 'exec'>,
+  timers: Timers,
+) {
+  const stager = createStager({ connect: () => ({ exec, close: async () => undefined }), timers });
   return {
     offers: {
       channels: async () => [],
@@ -27,7 +38,8 @@ export function createUpgradePorts(findSimulation: (cluster: ClusterConfig) => S
     },
     stager: {
       sessions: async () => [],
-      unstage: async () => [],
+      stageUpdates: (request) => stager.stageUpdates(request),
+      unstage: async (cluster, type) => (type === 'upgrade' ? [] : stager.unstage(cluster, type)),
       async stage({ cluster, revisions }) {
         const { world, builds } = findSimulation(cluster);
         staged.add(world);

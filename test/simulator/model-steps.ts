@@ -41,21 +41,13 @@ import {
 import { createScenarioActions } from '../../src/simulator/scenario-actions.ts';
 import { setConfig } from '../../src/simulator/tools/cluster-api.ts';
 import { evaluateShell } from '../support/member/probe.ts';
+import type { Call } from './model-call.ts';
 import { callTool, createContext, getUnitState } from './model-probe.ts';
 import { getInstanceId, isReady, readRemovalFacts, servesDatabase } from './model-readers.ts';
+import { callSiteCheck } from './model-site-checks.ts';
+import { UPDATE_COMMANDS } from './model-updates.ts';
 import { getUptimeS } from './simulation.ts';
 import { addChange, buildRefreshSteps } from '../../src/simulator/model/snapd.ts';
-
-interface Call {
-  readonly world: World;
-  readonly member: SimulatedMember;
-  readonly disk: MemberDisk;
-  readonly args: Readonly<Record<string, string>>;
-  /** The run's directory. */
-  readonly directory: string;
-  /** Waits until the condition holds, for at most this many seconds. */
-  readonly until: (condition: () => boolean, seconds: number) => Promise<boolean>;
-}
 
 /** The end of a result line, such as `refused reason=serving`. Undefined is `done`. */
 type Outcome = string | undefined | void;
@@ -211,6 +203,11 @@ function reportReadiness({ world, member }: Call): readonly string[] {
   ];
 }
 
+/** Without the argument, it is the boot in which the run first requested the reboot. */
+function getPlannedBoot({ world, member, disk, args, directory }: Call): string {
+  return args.boot ?? disk.read(`${directory}/boot`) ?? getBootId(world, member);
+}
+
 const STEPS: Readonly<Record<string, Step>> = {
   'stop-not-ready': {
     writesFiles: true,
@@ -346,8 +343,11 @@ const STEPS: Readonly<Record<string, Step>> = {
   reboot: {
     isPolled: true,
     writesFiles: true,
-    isDone: ({ world, member, args }) => getBootId(world, member) !== args.boot,
-    run: ({ world, member }) => requestReboot(world, member),
+    isDone: (call) => getBootId(call.world, call.member) !== getPlannedBoot(call),
+    run(call) {
+      call.disk.write(`${call.directory}/boot`, getPlannedBoot(call));
+      requestReboot(call.world, call.member);
+    },
   },
   'await-online': {
     isPolled: true,
@@ -412,10 +412,14 @@ const STEPS: Readonly<Record<string, Step>> = {
   },
 };
 
+/** These answer their own postcondition checks. */
+const COMMANDS = { ...UPDATE_COMMANDS, 'site-check': callSiteCheck };
+
 const EXIT_CODES = {
   done: 0,
   'not-done': 0,
   'cannot-tell': 0,
+  unknown: 0,
   already: 3,
   refused: 4,
   failed: 5,
@@ -466,6 +470,11 @@ export async function callMember(
     truncated: false,
     durationMs: 1,
   });
+  const call = { world, member, disk, args, directory, until };
+  if (command in COMMANDS) {
+    const answer = await COMMANDS[command](call);
+    return typeof answer === 'string' ? respond(answer) : respond(answer.outcome, answer.output);
+  }
   if (command === 'read-chunk')
     return respond(`done bytes=${disk.read(transfer).length} sha256=${'0'.repeat(64)}`, disk.read(transfer));
   if (command === 'write-chunk') disk.write(transfer, Buffer.from(input));
@@ -475,6 +484,6 @@ export async function callMember(
       listFiles(disk, directory).filter((path) => path.includes('/transfer-')),
       '[]',
     );
-  else return respond(await runStep(command, { world, member, disk, args, directory, until }));
+  else return respond(await runStep(command, call));
   return respond('done');
 }

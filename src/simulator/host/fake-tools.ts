@@ -19,7 +19,11 @@ export const FORWARDED_TOOLS: readonly string[] = [
   'lxc',
   'incus',
   'incusd',
+  'apt-get',
+  'apt-cache',
+  'dpkg',
   'dpkg-query',
+  'systemd-run',
   'curl',
   'sqlite3',
   'pgrep',
@@ -111,6 +115,9 @@ for message in "$@"; do :; done
 printf '%s\\n' "$message" >>"$LOCKSTEP_ROOT.io/syslog"
 `;
 
+/** Stands for `chown`, because one user owns all of a member's files, and for `apt-config`, because apt has no settings. */
+const NO_OP = '#!/bin/sh\n';
+
 const LOCAL_TOOLS: Readonly<Record<string, string>> = {
   sudo: SUDO,
   uname: UNAME,
@@ -120,6 +127,8 @@ const LOCAL_TOOLS: Readonly<Record<string, string>> = {
   df: DF,
   date: DATE,
   logger: LOGGER,
+  chown: NO_OP,
+  'apt-config': NO_OP,
 };
 
 export function writeFakeTools(layout: SimulatorLayout): void {

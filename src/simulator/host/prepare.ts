@@ -161,6 +161,7 @@ export function attachProcesses(layout: SimulatorLayout, world: World, nowMs: nu
     if (member.unit.stop !== null) member.unit.stop.deadline += shift;
     rmSync(join(layout.rootOf(member.name), 'proc'), { recursive: true, force: true });
     mkdirSync(join(layout.rootOf(member.name), 'proc'), { recursive: true });
+    delete member.host.transientUnits;
     writeBootFiles(world, member);
     for (const { pid, app } of member.host.sessions) world.processes.addRecord(member, pid, SESSION_CMDLINE[app]);
     for (const pid of lxcfsPids(member)) world.processes.addRecord(member, pid, lxcfsCmdline(member));

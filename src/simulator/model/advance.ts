@@ -7,6 +7,7 @@ import { onCommit, onConnect, onDrain, onListen, onReady, runPeriodicTasks, sign
 import { continueStateChange } from './evacuation.ts';
 import { runHeartbeat } from './heartbeat.ts';
 import { deleteOperations, listMemberOperations } from './operations.ts';
+import { finishInstallation } from './packages.ts';
 import { closeLog } from './raft-log.ts';
 import { canWrite, electLeader, replicateChanges, updateLeader } from './raft.ts';
 import { onPower } from './reboot.ts';
@@ -74,6 +75,9 @@ function handleEvent(world: World, event: SimulationEvent): void {
       return;
     case 'power':
       onPower(world, requireMember(world.state, event.member));
+      return;
+    case 'apt':
+      finishInstallation(world, requireMember(world.state, event.member));
       return;
     case 'elect':
       electLeader(world);

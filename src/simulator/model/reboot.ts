@@ -4,6 +4,8 @@ import { clearDaemon, endInstances } from './daemon.ts';
 import { POWER_KEY } from './evacuation.ts';
 import { killLxcfs } from './lxcfs.ts';
 import { isPoweredOff } from './network.ts';
+import { writePackageFiles } from './package-files.ts';
+import { getPackages, interruptInstallation, loadInstalledFiles } from './packages.ts';
 import type { SimulatedMember } from './types.ts';
 import { startSockets, startShutdownUnit, startUnit, stopShutdownUnit, stopSockets, stopUnit } from './unit.ts';
 import { recordImpact, schedule, type World } from './world.ts';
@@ -11,7 +13,6 @@ import { recordImpact, schedule, type World } from './world.ts';
 export const REBOOT_REQUIRED_FILE = 'var/run/reboot-required';
 
 /** The durations of the phases in ms, much shorter than on a real host. */
-const KERNEL = '6.8.0-79-generic';
 const REQUEST_MS = 300;
 const SHUTDOWN_MS = 1_500;
 const OFF_MS = 2_000;
@@ -24,8 +25,7 @@ export function getBootId(world: World, member: SimulatedMember): string {
 }
 
 export function writeBootFiles(world: World, member: SimulatedMember): void {
-  world.disk(member).write(`boot/vmlinuz-${KERNEL}`, '');
-  world.disk(member).write('proc/sys/kernel/osrelease', `${KERNEL}\n`);
+  writePackageFiles(world, member, getPackages(member));
   world.disk(member).write('proc/sys/kernel/random/boot_id', `${getBootId(world, member)}\n`);
 }
 
@@ -67,6 +67,8 @@ export function cutPower(world: World, member: SimulatedMember): void {
 function powerOff(world: World, member: SimulatedMember): void {
   member.power = 'off';
   member.host.timers = [];
+  delete member.host.transientUnits;
+  interruptInstallation(member);
   delete member.isShutdownUnitActive;
   stopSockets(member);
   Object.assign(member.unit, { active: 'inactive', sub: 'dead', mainPid: 0, restarts: 0, stop: null });
@@ -82,6 +84,7 @@ export function powerOn(world: World, member: SimulatedMember): void {
   delete member.power;
   member.boots = (member.boots ?? 0) + 1;
   member.bootedAt = world.state.now;
+  loadInstalledFiles(member);
   writeBootFiles(world, member);
   world.disk(member).remove(REBOOT_REQUIRED_FILE);
   const hasBootUnit = member.isActivationDisabled !== true;

@@ -242,7 +242,56 @@ interface HostState {
   timers: Timer[];
   /** Absent until snapd is first restarted. */
   snapdPid?: number;
+  /** The active units that `systemd-run` has started. */
+  transientUnits?: readonly string[];
 }
+
+/** The newest version of a package on the mirror. */
+export interface PackageOffer {
+  readonly name: string;
+  readonly version: string;
+  readonly isSecurity: boolean;
+  /** The source package, if it has another name. */
+  readonly source?: string;
+  /** Another package, whose offered version this one depends on. */
+  readonly needs?: string;
+  /** A configuration file that both this version and the administrator have changed. */
+  readonly changedFile?: string;
+}
+
+interface InstalledPackage {
+  version: string;
+  /** The running service that has loaded its library. */
+  readonly service?: string;
+  isHeld?: true;
+  isUnfinished?: true;
+}
+
+interface Kernel {
+  readonly version: string;
+  readonly installedAt: number;
+  hasInitrd: boolean;
+  hasZfs: boolean;
+}
+
+/** The host's packages, other than the product's. */
+export interface HostPackages {
+  /** The ID in /etc/os-release. */
+  system: string;
+  readonly installed: Record<string, InstalledPackage>;
+  offers: readonly PackageOffer[];
+  /** Oldest first. */
+  readonly kernels: Kernel[];
+  runningKernel: string;
+  /** The services that still run a replaced library. */
+  outdatedServices: readonly string[];
+  isInstalling: boolean;
+  /** apt's output if the last installation has failed, or `interrupted`. */
+  error: string | null;
+}
+
+/** All but `locked` concern a new kernel. With `no-initrd` and `no-zfs`, its installation succeeds. */
+export type AptFault = 'locked' | 'boot-full' | 'dkms' | 'no-initrd' | 'no-zfs';
 
 export interface JournalEntry {
   readonly at: number;
@@ -267,7 +316,7 @@ interface InjectedFaults {
   /** The member's clock minus the simulation's clock, in ms. */
   clockOffsetMs: number;
   freeBytes: number;
-  /** How the snap store responds to this member. `hangs` simulates a network that drops packets. */
+  /** How the snap store and the mirror respond to this member. `hangs` simulates a network that drops packets. */
   store: 'answers' | 'refuses' | 'hangs';
   /** If false, systemd does not restart a failed daemon. */
   restartOnFailure: boolean;
@@ -283,6 +332,8 @@ interface InjectedFaults {
   stopEndsInstances?: boolean;
   /** The host stays off after a reboot. */
   failsToBoot?: boolean;
+  /** Strikes the next installation of packages, and only that one. */
+  nextApt?: AptFault;
   /**
    * Decides a race after a forced recovery. If the old majority returns and is still trusted, this member's LXD switches
    * to its leader and serves the old database. Otherwise it keeps its own.
@@ -326,6 +377,8 @@ export interface SimulatedMember extends HasPackaging {
   faults: InjectedFaults;
   lastOutOfDateAt: number;
   host: HostState;
+  /** Read it with `getPackages`. */
+  packages?: HostPackages;
   /** Absent while the host runs normally. `lost` is a power loss, after which connections to the host time out. */
   power?: 'reboot-requested' | 'stopping' | 'off' | 'lost';
   /** How often the host has been rebooted. */
@@ -348,6 +401,7 @@ export type SimulationEvent =
   | { readonly kind: 'timer'; readonly member: string; readonly unit: string }
   | { readonly kind: 'operation'; readonly id: string }
   | { readonly kind: 'power'; readonly member: string }
+  | { readonly kind: 'apt'; readonly member: string }
   | { readonly kind: 'elect' }
   | { readonly kind: 'heartbeat' };
 

@@ -2,8 +2,9 @@
 import { getPackaging, type Packaging } from '../../domain/observation/packaging.ts';
 import type { ToolCall, ToolReply, Tool, ToolContext } from './tool.ts';
 import { toolError } from './tool.ts';
+import { aptCache, aptGet } from './apt.ts';
 import { curl } from './curl.ts';
-import { dpkgQuery } from './dpkg-query.ts';
+import { dpkg, dpkgQuery } from './dpkg.ts';
 import { journalctl } from './journalctl.ts';
 import { kill } from './kill.ts';
 import { lxc } from './lxc.ts';
@@ -12,6 +13,7 @@ import { pgrep } from './pgrep.ts';
 import { snap } from './snap.ts';
 import { sqlite } from './sqlite.ts';
 import { systemctl } from './systemctl.ts';
+import { systemdRun } from './systemd-run.ts';
 import { unsquashfs } from './unsquashfs.ts';
 
 /** `incus` has LXD's `lxd` commands under `admin`. */
@@ -22,10 +24,20 @@ function incus(context: ToolContext, call: ToolCall): ToolReply {
   return first === 'admin' ? lxd(context, { ...call, argv: passed }) : lxc(context, call);
 }
 
-const COMMON_TOOLS = { systemctl, journalctl, curl, sqlite3: sqlite, pgrep, kill };
+const PACKAGE_TOOLS = { 'apt-get': aptGet, 'apt-cache': aptCache, dpkg, 'dpkg-query': dpkgQuery };
+const COMMON_TOOLS = {
+  ...PACKAGE_TOOLS,
+  systemctl,
+  'systemd-run': systemdRun,
+  journalctl,
+  curl,
+  sqlite3: sqlite,
+  pgrep,
+  kill,
+};
 const TOOLS: Readonly<Record<Packaging['product'], Readonly<Record<string, Tool>>>> = {
   LXD: { ...COMMON_TOOLS, snap, unsquashfs, lxd, lxc },
-  Incus: { ...COMMON_TOOLS, 'dpkg-query': dpkgQuery, incusd: lxd, incus },
+  Incus: { ...COMMON_TOOLS, incusd: lxd, incus },
 };
 
 export function handleToolCall(context: ToolContext, call: ToolCall): ToolReply {

@@ -103,11 +103,19 @@ export function systemctl(context: ToolContext, call: ToolCall): ToolReply {
   if (!call.root) return toolError(`Failed to ${args.verb} ${args.units.join(' ')}: Access denied`);
   const timer = args.units.length === 1 ? changeTimer(context, args.verb, args.units[0] ?? '') : null;
   if (timer !== null) return timer;
+  if (args.verb === 'stop' && args.units.some((unit) => isTransient(member, unit))) {
+    member.host.transientUnits = (member.host.transientUnits ?? []).filter((unit) => !args.units.includes(unit));
+    return toolOutput();
+  }
   const masked = findBlockingMask(member, args);
   if (masked !== undefined) return toolError(`Failed to ${args.verb} ${args.units[0]}: Unit ${masked} is masked.`);
   const unknown = args.units.find((unit) => findRole(member, unit) === undefined);
   if (unknown !== undefined) return unknownUnit(args.verb, unknown);
   return args.verb.endsWith('mask') ? changeMasks(member, args) : changeUnits(world, member, args);
+}
+
+function isTransient({ host }: SimulatedMember, unit: string): boolean {
+  return host.transientUnits?.includes(unit) === true;
 }
 
 function changeMasks(member: SimulatedMember, { verb, units }: SystemctlArgs): ToolResult {
@@ -138,7 +146,7 @@ function unknownUnit(verb: string, unit: string): ToolResult {
 
 function activeState(member: SimulatedMember, unit: string): string {
   const role = findRole(member, unit);
-  if (isTimerActive(member, unit) || role === 'snapd' || role === 'lxcfs') return 'active';
+  if (isTimerActive(member, unit) || isTransient(member, unit) || role === 'snapd' || role === 'lxcfs') return 'active';
   if (role === 'shutdown') return member.isShutdownUnitActive === true ? 'active' : 'inactive';
   if (role === 'daemon') return member.unit.active;
   if (role === 'activation') return findActivatingChange(member) === null ? 'inactive' : 'activating';

@@ -16,6 +16,7 @@ async function requestEvacuation(team, choice: RegExp) {
 const EXAMPLES: Readonly<Record<string, Partial<Journey>>> = {
   recover: { scenario: 'downgraded-all', runs: ['patch-in-place'] },
   upgrade: { scenario: 'upgrade-due' },
+  'update-hosts': { scenario: 'updates-pending' },
   hold: { scenario: 'auto-refresh-not-held' },
   resync: { scenario: 'database-damaged' },
   remove: { scenario: 'member-dead' },

@@ -14,7 +14,7 @@ import type { ExecOutcome, ExecRequest } from '../../../src/ports/transport.ts';
 import type { SimulatedMember } from '../../../src/simulator/model/types.ts';
 import { probeModel } from '../../simulator/model-probe.ts';
 import { readMaintenanceFacts, readRaftLog, readRemovalFacts } from '../../simulator/model-readers.ts';
-import { addStagedPart, createUpgradePorts } from '../../simulator/model-staging.ts';
+import { addStagedPart, createStagingPorts } from '../../simulator/model-staging.ts';
 import { callMember } from '../../simulator/model-steps.ts';
 import type { Simulation } from '../../simulator/simulation.ts';
 import { aCluster, aPerson } from '../../support/observation/cluster.ts';
@@ -179,7 +179,7 @@ export function startService(simulation: Simulation, truth: Truth, { watchEveryS
       shared: { store: own, clock, clusters, releases, codeVersion: '0.0.0', ...readers },
       engine: { transport, prober, catalog: LXD_STEP_CATALOG, leaseClient, timers, failpoints: createFailpoints() },
       app: {
-        ...(world.state.channelHead !== null && createUpgradePorts(() => simulation)),
+        ...(world.state.channelHead !== null && createStagingPorts(() => simulation, transport, timers)),
         prober: createProber({ probe: probeForCommand }),
         timers: { sleep: (ms, signal) => (last.isReplayed ? Promise.resolve('aborted') : timers.sleep(ms, signal)) },
       },

@@ -1,0 +1,171 @@
+/**
+ * Fakes of `apt-get` and `apt-cache` for the host's updates. The host's own package lists are always current. Private
+ * lists keep what the mirror offered at their last `update`.
+ */
+import { relative } from 'node:path';
+import { parseJsonAs } from '../json.ts';
+import {
+  beginInstallation,
+  formatPackageFile,
+  getPackageFileName,
+  getPackages,
+  hashPackageFile,
+  listUpgradable,
+  selectPackages,
+  testDpkgLock,
+} from '../model/packages.ts';
+import type { HostPackages, PackageOffer } from '../model/types.ts';
+import { type ToolCall, type ToolContext, toolError, toolOutput, type ToolReply, type ToolResult } from './tool.ts';
+
+const APT_FAILED = 100;
+const MIRROR = 'http://mirror.invalid';
+
+interface AptCall {
+  readonly verb: string;
+  /** The packages' names, without a version. */
+  readonly names: readonly string[];
+  readonly isSimulation: boolean;
+  readonly options: ReadonlyMap<string, string>;
+}
+
+function parseAptCall(argv: readonly string[]): AptCall {
+  const isOption = (index: number): boolean => argv[index - 1] === '-o';
+  const splitAtEquals = (word: string): readonly [string, string] => {
+    const [key = '', value = ''] = word.split(/=(.*)/s);
+    return [key, value];
+  };
+  const [verb = '', ...requests] = argv.filter((word, index) => !word.startsWith('-') && !isOption(index));
+  return {
+    verb,
+    names: requests.map((request) => splitAtEquals(request)[0]),
+    isSimulation: argv.includes('--simulate'),
+    options: new Map(argv.filter((_, index) => isOption(index)).map(splitAtEquals)),
+  };
+}
+
+/** Returns the path of a file in the directory that an option names, relative to the member's root. */
+function findPath({ root }: ToolContext, { options }: AptCall, option: string, file: string): string | null {
+  const directory = options.get(option);
+  return directory?.startsWith(`${root}/`) === true ? relative(root, `${directory}/${file}`) : null;
+}
+
+function isOfferList(value: unknown): value is readonly PackageOffer[] {
+  return Array.isArray(value);
+}
+
+function readOffers(context: ToolContext, call: AptCall): readonly PackageOffer[] {
+  const { world, member } = context;
+  const lists = findPath(context, call, 'Dir::State::Lists', 'Packages');
+  if (lists === null) return getPackages(member).offers;
+  return parseJsonAs(world.disk(member).read(lists), isOfferList) ?? [];
+}
+
+/** Knows two kinds of preferences: one that forbids some source packages, and one that allows only some versions. */
+function readPins({ readFile }: ToolContext, { options }: AptCall): (offer: PackageOffer) => boolean {
+  const path = options.get('Dir::Etc::Preferences');
+  const preferences = (path === undefined ? null : readFile(path)) ?? '';
+  const forbidden = /^Package: src:\/(.+)\/:any$/m.exec(preferences)?.[1];
+  if (forbidden !== undefined) return ({ name, source = name }) => !new RegExp(forbidden).test(source);
+  if (!preferences.includes('Package: *\n')) return () => true;
+  return ({ name, version }) => preferences.includes(`Package: ${name}\nPin: version ${version}\n`);
+}
+
+function select(context: ToolContext, call: AptCall): readonly PackageOffer[] {
+  return selectPackages(getPackages(context.member), {
+    offers: readOffers(context, call),
+    isAllowed: readPins(context, call),
+    ...(call.verb === 'install' && { names: call.names }),
+  });
+}
+
+function getSuite({ isSecurity }: Pick<PackageOffer, 'isSecurity'>): string {
+  return isSecurity ? 'stable-security' : 'stable-updates';
+}
+
+function simulate(context: ToolContext, call: AptCall): ToolResult {
+  const packages = getPackages(context.member);
+  const selected = select(context, call);
+  const kept = listUpgradable(packages, readOffers(context, call))
+    .map(({ name }) => name)
+    .filter((name) => call.verb === 'upgrade' && !selected.some((offer) => offer.name === name));
+  const lines = selected.map((offer) => {
+    const from = packages.installed[offer.name]?.version;
+    return `Inst ${offer.name} ${from === undefined ? '' : `[${from}] `}(${offer.version} ${getSuite(offer)} [amd64])\n`;
+  });
+  const keptLines = kept.length === 0 ? '' : `The following packages have been kept back:\n  ${kept.join(' ')}\n`;
+  return toolOutput(keptLines + lines.join(''));
+}
+
+function updateLists(context: ToolContext, call: AptCall): ToolResult {
+  const { world, member } = context;
+  if (member.faults.store !== 'answers') return toolError(`E: Failed to fetch ${MIRROR}/InRelease`, APT_FAILED);
+  const lists = findPath(context, call, 'Dir::State::Lists', 'Packages');
+  if (lists !== null) world.disk(member).write(lists, JSON.stringify(getPackages(member).offers));
+  return toolOutput();
+}
+
+function download(context: ToolContext, call: AptCall): ToolResult {
+  for (const offer of readOffers(context, call).filter(({ name }) => call.names.includes(name))) {
+    const path = findPath(context, call, 'Dir::Cache::Archives', getPackageFileName(offer));
+    if (path !== null) context.world.disk(context.member).write(path, formatPackageFile(offer));
+  }
+  return toolOutput();
+}
+
+function install(context: ToolContext, call: AptCall): ToolReply {
+  const packages = getPackages(context.member);
+  beginInstallation(context.world, context.member, select(context, call));
+  return () => {
+    if (packages.isInstalling) return null;
+    return packages.error === null ? toolOutput() : toolError(packages.error, APT_FAILED);
+  };
+}
+
+function check({ member }: ToolContext): ToolResult {
+  const error = testDpkgLock(member);
+  return error === null ? toolOutput() : toolError(error, APT_FAILED);
+}
+
+export function aptGet(context: ToolContext, { argv }: ToolCall): ToolReply {
+  const call = parseAptCall(argv);
+  if (call.isSimulation) return simulate(context, call);
+  const command = { update: updateLists, download, upgrade: install, check }[call.verb];
+  return command?.(context, call) ?? toolError(`E: Invalid operation ${call.verb}`, APT_FAILED);
+}
+
+function formatPolicy({ installed }: HostPackages, offer: PackageOffer): string {
+  const current = installed[offer.name]?.version;
+  return [
+    `${offer.name}:`,
+    `  Installed: ${current ?? '(none)'}`,
+    `  Candidate: ${offer.version}`,
+    '  Version table:',
+    `     ${offer.version} 500`,
+    `        500 ${MIRROR} ${getSuite(offer)}/main amd64 Packages`,
+    ...(current === undefined ? [] : [` *** ${current} 100`, '        100 /var/lib/dpkg/status']),
+    '',
+  ].join('\n');
+}
+
+function formatRecord(offer: PackageOffer): string {
+  return [
+    `Package: ${offer.name}`,
+    `Source: ${offer.source ?? offer.name}`,
+    `Version: ${offer.version}`,
+    'Architecture: amd64',
+    `Size: ${String(formatPackageFile(offer).length)}`,
+    `SHA256: ${hashPackageFile(offer)}`,
+    '\n',
+  ].join('\n');
+}
+
+export function aptCache(context: ToolContext, { argv }: ToolCall): ToolResult {
+  const call = parseAptCall(argv);
+  const offers = readOffers(context, call).filter(({ name }) => call.names.includes(name));
+  if (call.verb === 'show') return toolOutput(offers.map(formatRecord).join(''));
+  if (call.verb !== 'policy') return toolError(`E: Invalid operation ${call.verb}`, APT_FAILED);
+  if (call.names.length > 0)
+    return toolOutput(offers.map((offer) => formatPolicy(getPackages(context.member), offer)).join(''));
+  const sources = [true, false].map((isSecurity) => ` 500 ${MIRROR} ${getSuite({ isSecurity })}/main amd64 Packages\n`);
+  return toolOutput(`Package files:\n${sources.join('')}`);
+}
