@@ -102,6 +102,16 @@ describe.skipIf(!hasProgram('apt-get'))('staging host updates', () => {
     }
   });
 
+  test('parses the package lists once, and then reads its own cache', () => {
+    const member = createMember();
+    const debug = '-o Debug::pkgCacheGen=1 2>>"$LOCKSTEP_ROOT/cache.log"';
+    member.root.standIn('apt-cache', `${member.root.read('bin/apt-cache').trimEnd()} ${debug}\n`);
+    stage(member, { isSecurityOnly: true });
+    const log = member.root.read('cache.log');
+    expect(log).toContain('pkgcache.bin is valid');
+    expect(log).not.toContain('NOT valid');
+  });
+
   test("honors the host's own pins", () => {
     const member = createMember();
     member.root.put('etc/apt/preferences', 'Package: tzdata\nPin: version 2026a\nPin-Priority: 1001\n');

@@ -15,6 +15,8 @@ use_updates_dir() {
   APT_DIR=$1 STAGING_DIR=$1 APT_LOG="$1/apt.log"
   APT_OPTIONS="-o Dir::State::Lists=$1/lists -o Dir::Cache=$1 -o Dir::Cache::Archives=$1/archives -o Dir::Log::Planner= \
 -o Dir::Etc::SourceList=$1/sources.list -o Dir::Etc::SourceParts=$1/sources.list.d -o APT::Keep-Downloaded-Packages=true"
+  # This cache is private, so even a listing may write it. Without it, every call of apt parses all lists again.
+  APT_OPTIONS="$APT_OPTIONS -o Dir::Cache::pkgcache=pkgcache.bin -o Dir::Cache::srcpkgcache=srcpkgcache.bin"
   # One line NAME VERSION SHA256 FILE for each package, sorted. The approval covers the first three fields.
   manifest_file="$1/manifest"
 }
