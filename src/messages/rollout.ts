@@ -1,18 +1,45 @@
-/** Text about an upgrade that follows another cluster's. */
+/** Text about an upgrade, a host update or a reboot that follows another cluster's. */
 import { assertNever } from '../domain/common/assert-never.ts';
+import type { RunType } from '../domain/common/operation-names.ts';
 import type { Incident } from '../domain/incident/incident.ts';
 import type { RolloutObstacle } from '../domain/timeline/event-payloads.ts';
 import { inflect, joinSentences, listAll, listTruncated, shortVersion } from '../text/grammar.ts';
-import { formatMinutes } from '../text/time.ts';
+import { clockTime, formatMinutes } from '../text/time.ts';
 
-function formatObstacle(cluster: string, obstacle: RolloutObstacle): string {
+interface RolloutWords {
+  /** What happens to the cluster that follows. */
+  readonly done: string;
+  /** The run on that cluster. */
+  readonly run: string;
+  /** What the first cluster has had. */
+  readonly change: string;
+  /** What may have harmed the first cluster. */
+  readonly suspect: string;
+}
+
+function getWords(type: RunType): RolloutWords {
+  if (type === 'upgrade') return { done: 'upgraded', run: 'upgrade', change: 'upgrade', suspect: 'the release' };
+  const shared = { change: 'host maintenance', suspect: 'the maintenance' };
+  return type === 'reboot'
+    ? { ...shared, done: 'rebooted', run: 'reboot' }
+    : { ...shared, done: 'updated', run: 'host update' };
+}
+
+function formatObstacle(cluster: string, obstacle: RolloutObstacle, { run, change }: RolloutWords): string {
   switch (obstacle.of) {
     case 'upgrade-failed':
-      return `the upgrade of ${cluster} (run ${obstacle.run}) did not succeed`;
+    case 'run-failed':
+      return `the ${change} of ${cluster} (run ${obstacle.run}) did not succeed`;
+    case 'no-run':
+      return `Lockstep has run no ${run} on ${cluster} since ${clockTime(obstacle.since)}`;
+    case 'reboot-due':
+      return `${cluster} needs a reboot, but its ${change} rebooted no host`;
     case 'incident-since':
-      return `${cluster} has had the ${obstacle.severity} incident ${obstacle.incident} since its upgrade`;
+      return `${cluster} has had the ${obstacle.severity} incident ${obstacle.incident} since its ${change}`;
     case 'incident':
       return `${cluster} has the unresolved incident ${obstacle.incident}`;
+    case 'run-waiting':
+      return `run ${obstacle.run} on ${cluster} has not started`;
     case 'run-open':
       return `run ${obstacle.run} on ${cluster} has not ended`;
     case 'run-paused':
@@ -20,7 +47,7 @@ function formatObstacle(cluster: string, obstacle: RolloutObstacle): string {
     case 'outage':
       return `${cluster} has an outage`;
     case 'problem':
-      return `${cluster} has a new problem since its upgrade: ${obstacle.title}`;
+      return `${cluster} has a new problem since its ${change}: ${obstacle.title}`;
     case 'unread':
       return `${cluster} could not be checked completely`;
     case 'unconfigured':
@@ -32,30 +59,45 @@ function formatObstacle(cluster: string, obstacle: RolloutObstacle): string {
   }
 }
 
-const WAYS_OUT: Readonly<Partial<Record<RolloutObstacle['of'], string>>> = {
-  'upgrade-failed': 'If the release was not the cause, plan this upgrade without --at.',
-  'incident-since': 'If the release was not the cause, plan this upgrade again once the incident is resolved.',
-  problem: 'If the release is not the cause, repair the problem or accept its warning.',
-};
-
-export function formatRolloutHeld(cluster: string, obstacle: RolloutObstacle): string {
-  const held = `This cluster is upgraded only after ${cluster}, and ${formatObstacle(cluster, obstacle)}.`;
-  return joinSentences(held, WAYS_OUT[obstacle.of] ?? null);
+function findWayOut(cluster: string, { of }: RolloutObstacle, { run, suspect }: RolloutWords): string | null {
+  const ways: Partial<Record<RolloutObstacle['of'], string>> = {
+    'upgrade-failed': `If ${suspect} was not the cause, plan this ${run} without --at.`,
+    'run-failed': `Repeat it there first, or plan this ${run} without --at.`,
+    'no-run': `Plan one there for an earlier time. If ${cluster} needs none, plan this ${run} without --at.`,
+    'reboot-due': `Reboot ${cluster} first, or plan this ${run} without --at.`,
+    'incident-since': `If ${suspect} was not the cause, plan this ${run} again once the incident is resolved.`,
+    problem: `If ${suspect} is not the cause, repair the problem or accept its warning.`,
+  };
+  return ways[of] ?? null;
 }
 
-/** For the card of an upgrade that starts at once, and so is not held back. */
-export function formatRolloutWarning(cluster: string, obstacle: RolloutObstacle): string {
-  return `This cluster should be upgraded after ${cluster}, and ${formatObstacle(cluster, obstacle)}.`;
+export function formatRolloutHeld(cluster: string, obstacle: RolloutObstacle, type: RunType): string {
+  const words = getWords(type);
+  const held = `This cluster is ${words.done} only after ${cluster}, and ${formatObstacle(cluster, obstacle, words)}.`;
+  return joinSentences(held, findWayOut(cluster, obstacle, words));
 }
 
-export function formatScheduledRolloutWarning(cluster: string, obstacle: RolloutObstacle): string {
-  return `As things stand, this run will not start. ${formatRolloutHeld(cluster, obstacle)}`;
+/** For the card of a run that starts at once, and so is not held back. */
+export function formatRolloutWarning(cluster: string, obstacle: RolloutObstacle, type: RunType): string {
+  const words = getWords(type);
+  return `This cluster should be ${words.done} after ${cluster}, and ${formatObstacle(cluster, obstacle, words)}.`;
 }
 
-export function formatKnownIncidents(cluster: string, incidents: readonly Incident[]): string {
+export function formatScheduledRolloutWarning(cluster: string, obstacle: RolloutObstacle, type: RunType): string {
+  return `As things stand, this run will not start. ${formatRolloutHeld(cluster, obstacle, type)}`;
+}
+
+/** Completes `Starts: Thursday 02:00, if …`. */
+export function formatRolloutCondition(cluster: string, type: RunType): string {
+  return `${type === 'upgrade' ? 'this release' : `a ${getWords(type).run}`} has worked on ${cluster} until then`;
+}
+
+export function formatKnownIncidents(cluster: string, incidents: readonly Incident[], type: RunType): string {
+  const { run, change } = getWords(type);
   const names = listAll(incidents.map(({ id, severity }) => `${id} (${severity})`));
   const noun = inflect(incidents.length, 'incident', 'incidents');
-  return `Since its upgrade to this release, ${cluster} has had the ${noun} ${names}. If you approve, this upgrade goes ahead despite that.`;
+  const since = type === 'upgrade' ? 'upgrade to this release' : change;
+  return `Since its ${since}, ${cluster} has had the ${noun} ${names}. If you approve, this ${run} goes ahead despite that.`;
 }
 
 export function formatIncidentAfterRelease({ id, cluster, severity }: Incident, afterMs: number): string {

@@ -1,9 +1,10 @@
 /**
- * Decides whether an upgrade may follow the cluster that takes a release first (`upgradeAfter`). The approval card, the
- * forecast and the start all ask `findRolloutObstacle`.
+ * Decides whether an upgrade, a host update or a reboot may follow the cluster that goes first (`upgradeAfter`). The
+ * approval card, the forecast and the start all ask `findRolloutObstacle`.
  *
- * Invariant: the rollout needs evidence that the release works there. Anything unknown holds it back.
+ * Invariant: the rollout needs evidence that the change works there. Anything unknown holds it back.
  */
+import { isHostMaintenance } from '../domain/common/operation-names.ts';
 import { assessHealth, listStaleEntries } from '../domain/diagnosis/health.ts';
 import type { Triage } from '../domain/remediation/triage.ts';
 import type { Finding } from '../domain/finding/finding.ts';
@@ -11,11 +12,13 @@ import { getProblemTraits } from '../domain/finding/finding-kinds.ts';
 import type { Incident } from '../domain/incident/incident.ts';
 import type { RolloutObstacle } from '../domain/timeline/event-payloads.ts';
 import { type KnownProblem, toProblemKey } from '../domain/observation/known-problems.ts';
+import type { MemberObservation } from '../domain/observation/observation.ts';
 import { parseReleaseVersion } from '../domain/observation/release.ts';
 import type { UpgradeFacts } from '../domain/plan/effects.ts';
 import { isDowngrade, type Plan } from '../domain/plan/plan.ts';
 import { listUnaccepted } from '../domain/problems/acceptance.ts';
 import { isEnded, isRunInProgress, type Run } from '../domain/run/run.ts';
+import { doesWorkOf, listRoundRuns, type MaintenanceRound } from './maintenance-round.ts';
 
 /** What Lockstep has stored about a cluster. Runs and incidents are newest first. */
 export interface ClusterHistory {
@@ -28,22 +31,45 @@ export interface ClusterHistory {
 export interface RolloutEvidence extends ClusterHistory {
   /** From a fresh probe, with the acceptances applied. */
   readonly diagnosis: Triage;
+  readonly members: readonly MemberObservation[];
   /** The problems that were open before that probe. */
   readonly problems: readonly KnownProblem[];
   readonly formatTitle: (finding: Finding) => string;
 }
 
-export type Rollout = Pick<Plan, 'startsAt' | 'knownIncidents'> & { readonly upgrade: UpgradeFacts };
+export type RolloutChange =
+  | { readonly kind: 'upgrade'; readonly upgrade: UpgradeFacts }
+  | { readonly kind: 'maintenance'; readonly round: MaintenanceRound };
+
+export interface Rollout extends Pick<Plan, 'startsAt' | 'knownIncidents'> {
+  readonly change: RolloutChange;
+}
+
+/** How the same change went on the first cluster. */
+interface Trial {
+  /** When the change began there. Null if it has not, or if the time is unknown. */
+  readonly changedAt: number | null;
+  /** The incident that the change was meant to repair. */
+  readonly repaired: Run['incident'];
+  readonly failure: RolloutObstacle | null;
+  /** What the first cluster still lacks of the change. */
+  readonly shortfall: RolloutObstacle | null;
+}
+
+/** Whether the first cluster must have had this kind of run before. A downgrade and a repairing reboot cannot wait. */
+export function followsFirstCluster(plan: Plan): boolean {
+  if (plan.upgrade !== undefined) return !isDowngrade(plan);
+  return isHostMaintenance(plan.strategy) && plan.isRepair !== true;
+}
 
 export function findRolloutObstacle(rollout: Rollout, evidence: RolloutEvidence): RolloutObstacle | null {
-  const { upgrade, knownIncidents = [] } = rollout;
-  const first = findStartedUpgrade(upgrade, evidence);
-  if (first !== undefined && isEnded(first.state) && first.state !== 'succeeded')
-    return { of: 'upgrade-failed', run: first.id };
+  const { change, knownIncidents = [] } = rollout;
+  const trial = assessTrial(change, evidence);
+  if (trial.failure !== null) return trial.failure;
 
   const isKnown = ({ id, reopens, state }: Incident): boolean =>
     state === 'resolved' && knownIncidents.some((known) => known.id === id && known.reopens === reopens);
-  const incident = listIncidentsSinceRelease(upgrade, evidence).find((each) => !isKnown(each));
+  const incident = listIncidentsSinceChange(change, evidence).find((each) => !isKnown(each));
   if (incident !== undefined) return { of: 'incident-since', incident: incident.id, severity: incident.severity };
 
   const unresolved = evidence.incidents.find(({ state, severity }) => state !== 'resolved' && severity !== 'minor');
@@ -51,19 +77,71 @@ export function findRolloutObstacle(rollout: Rollout, evidence: RolloutEvidence)
 
   const open = evidence.runs.find(isRunInProgress);
   if (open !== undefined) return { of: open.state === 'paused' ? 'run-paused' : 'run-open', run: open.id };
-  return findPresentObstacle(upgrade, evidence);
+  return findPresentObstacle(trial, evidence);
 }
 
-function findPresentObstacle(upgrade: UpgradeFacts, evidence: RolloutEvidence): RolloutObstacle | null {
+function findPresentObstacle(trial: Trial, evidence: RolloutEvidence): RolloutObstacle | null {
   const { diagnosis } = evidence;
   if (assessHealth(diagnosis) === 'unknown') return { of: 'unread' };
   if (listUnaccepted(diagnosis).some(({ isAlert }) => isAlert)) return { of: 'outage' };
   if (!wasFullyRead(diagnosis)) return { of: 'unread' };
-  const behind = listMembers(diagnosis).filter((member) => !runsRelease(upgrade, member));
-  if (behind.length > 0)
-    return { of: 'other-release', runs: [...new Set(behind.flatMap(({ version }) => version ?? []))] };
-  const title = findNewProblemTitle(upgrade, evidence);
+  if (trial.shortfall !== null) return trial.shortfall;
+  const title = findNewProblemTitle(trial, evidence);
   return title === undefined ? null : { of: 'problem', title };
+}
+
+function assessTrial(change: RolloutChange, evidence: RolloutEvidence): Trial {
+  return change.kind === 'upgrade' ? assessUpgrade(change.upgrade, evidence) : assessRound(change.round, evidence);
+}
+
+function assessUpgrade(upgrade: UpgradeFacts, evidence: RolloutEvidence): Trial {
+  const run = findStartedUpgrade(upgrade, evidence);
+  const hasRelease = evidence.diagnosis.members.some((member) => runsRelease(upgrade, member));
+  const behind = listMembers(evidence.diagnosis).filter((member) => !runsRelease(upgrade, member));
+  const versions = [...new Set(behind.flatMap(({ version }) => version ?? []))];
+  return {
+    changedAt: run?.startedAt ?? (hasRelease ? evidence.revisionChangedAt : null),
+    repaired: run?.incident ?? null,
+    failure: run !== undefined && hasFailed(run) ? { of: 'upgrade-failed', run: run.id } : null,
+    shortfall: behind.length === 0 ? null : { of: 'other-release', runs: versions },
+  };
+}
+
+/** Harm counts from the round's earliest run, so that a later run with nothing to do cannot hide it. */
+function assessRound(round: MaintenanceRound, evidence: RolloutEvidence): Trial {
+  const runs = listRoundRuns(round, evidence.runs);
+  const earliest = runs.findLast(({ startedAt }) => startedAt !== null);
+  const counterpart = runs.find((run) => doesWorkOf(round, run));
+  const failed = [runs[0], counterpart].find((run) => run !== undefined && hasFailed(run));
+  return {
+    changedAt: earliest?.startedAt ?? null,
+    repaired: earliest?.incident ?? null,
+    failure: failed === undefined ? null : { of: 'run-failed', run: failed.id },
+    shortfall: counterpart === undefined ? { of: 'no-run', since: round.since } : findUnfinishedWork(runs, evidence),
+  };
+}
+
+/** A round that had nothing to reboot counts only as long as no reboot is due, because that reboot is untested. */
+function findUnfinishedWork(runs: readonly Run[], { diagnosis, members }: RolloutEvidence): RolloutObstacle | null {
+  const waiting = runs.find(({ state }) => !isEnded(state));
+  if (waiting !== undefined) return { of: 'run-waiting', run: waiting.id };
+  const isDue = diagnosis.findings.some(({ kind }) => kind === 'reboot-due');
+  const hasRebooted = runs.some((run) => run.startedAt !== null && hasNewBoot(run.plan, members));
+  return isDue && !hasRebooted ? { of: 'reboot-due' } : null;
+}
+
+/** Whether one of the plan's hosts has booted since the plan was made. */
+function hasNewBoot({ stages }: Plan, members: readonly MemberObservation[]): boolean {
+  return stages
+    .flatMap(({ steps }) => steps)
+    .some(({ member, call }) => {
+      const bootId = members.find((observation) => observation.member === member)?.facts?.bootId;
+      return call.kind === 'reboot' && bootId != null && bootId !== call.bootId;
+    });
+}
+
+function hasFailed({ state }: Run): boolean {
+  return isEnded(state) && state !== 'succeeded';
 }
 
 function listMembers(diagnosis: Triage): Triage['members'] {
@@ -78,11 +156,10 @@ function wasFullyRead(diagnosis: Triage): boolean {
   return hasAnswered && mayHaveLostInstances !== true;
 }
 
-/** Finds an unaccepted problem that the release may have caused, whether the probe shows it or has lost sight of it. */
-function findNewProblemTitle(upgrade: UpgradeFacts, evidence: RolloutEvidence): string | undefined {
+/** Finds an unaccepted problem that the change may have caused, whether the probe shows it or has lost sight of it. */
+function findNewProblemTitle({ changedAt }: Trial, evidence: RolloutEvidence): string | undefined {
   const { diagnosis, problems, formatTitle } = evidence;
-  const releasedAt = findReleaseTime(upgrade, evidence) ?? -Infinity;
-  const older = new Set(problems.filter(({ since }) => since <= releasedAt).map(toProblemKey));
+  const older = new Set(problems.filter(({ since }) => since <= (changedAt ?? -Infinity)).map(toProblemKey));
   const isSuspect = (problem: Pick<KnownProblem, 'kind' | 'member' | 'subject' | 'severity'>): boolean =>
     problem.severity !== 'info' && getProblemTraits(problem.kind).mayFollowRelease && !older.has(toProblemKey(problem));
   const shown = listUnaccepted(diagnosis).find(isSuspect);
@@ -90,23 +167,14 @@ function findNewProblemTitle(upgrade: UpgradeFacts, evidence: RolloutEvidence): 
   return diagnosis.unverified?.find((problem) => problem.accepted === undefined && isSuspect(problem))?.title;
 }
 
-/** Lists the major and critical incidents that the cluster has had on this release, oldest first. */
-export function listIncidentsSinceRelease(upgrade: UpgradeFacts, evidence: RolloutEvidence): readonly Incident[] {
-  const releasedAt = findReleaseTime(upgrade, evidence);
-  if (releasedAt === null) return [];
-  const repaired = findStartedUpgrade(upgrade, evidence)?.incident;
+/** Lists the major and critical incidents that the first cluster has had since the change, oldest first. */
+export function listIncidentsSinceChange(change: RolloutChange, evidence: RolloutEvidence): readonly Incident[] {
+  const { changedAt, repaired } = assessTrial(change, evidence);
+  if (changedAt === null) return [];
   return evidence.incidents
-    .filter(({ severity, resolved }) => severity !== 'minor' && (resolved?.at ?? Infinity) > releasedAt)
+    .filter(({ severity, resolved }) => severity !== 'minor' && (resolved?.at ?? Infinity) > changedAt)
     .filter(({ id, reopens }) => id !== repaired || reopens > 0)
     .toReversed();
-}
-
-/** Returns when the cluster got the release, from a run or otherwise. Null if it has not, or if the time is unknown. */
-function findReleaseTime(upgrade: UpgradeFacts, evidence: RolloutEvidence): number | null {
-  const run = findStartedUpgrade(upgrade, evidence);
-  if (run !== undefined) return run.startedAt;
-  const hasRelease = evidence.diagnosis.members.some((member) => runsRelease(upgrade, member));
-  return hasRelease ? evidence.revisionChangedAt : null;
 }
 
 export function findStartedUpgrade(upgrade: UpgradeFacts, history: ClusterHistory): Run | undefined {
@@ -119,15 +187,20 @@ function listUpgrades({ version }: UpgradeFacts, { runs }: ClusterHistory): read
 
 /** Whether the obstacle is part of a rollout that goes to plan, and so is no reason to warn before the start. */
 export function isExpected(obstacle: RolloutObstacle, rollout: Rollout, history: ClusterHistory): boolean {
-  if (obstacle.of === 'run-open') return true;
-  if (obstacle.of !== 'other-release') return false;
-  const [latest] = listUpgrades(rollout.upgrade, history);
+  if (obstacle.of === 'run-open' || obstacle.of === 'run-waiting') return true;
+  if (obstacle.of !== 'other-release' || rollout.change.kind !== 'upgrade') return false;
+  const [latest] = listUpgrades(rollout.change.upgrade, history);
   return latest === undefined || (!isEnded(latest.state) && (latest.plan.startsAt ?? 0) < (rollout.startsAt ?? 0));
 }
 
 /** Whether the obstacle is a past event, which no waiting can remove. */
 export function isLasting({ of }: RolloutObstacle): boolean {
-  return of === 'upgrade-failed' || of === 'incident-since' || of === 'unconfigured';
+  return of === 'upgrade-failed' || of === 'run-failed' || of === 'incident-since' || of === 'unconfigured';
+}
+
+/** Whether the obstacle is that the first cluster needs a reboot or a host update. No upgrade has such an obstacle. */
+export function needsRunOnFirstCluster({ of }: RolloutObstacle): boolean {
+  return of === 'no-run' || of === 'run-failed' || of === 'reboot-due';
 }
 
 /** Two builds of one release differ only in their revision. */

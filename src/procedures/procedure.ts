@@ -104,10 +104,14 @@ export interface UpgradeCardContext {
   readonly lastGapMs: number | null;
   /** How long upgraded members waited for the others in such an upgrade, in ms. */
   readonly lastWaitMs?: number | null;
-  /** The cluster that this scheduled upgrade follows. */
+}
+
+/** What a card says about other clusters. It is not part of the approved plan. */
+export interface RolloutCardContext {
+  /** The cluster that this scheduled run follows. */
   readonly after?: string;
-  /** Sentences about the same release on other clusters. */
-  readonly warnings?: readonly string[];
+  /** Sentences about the same change on other clusters. */
+  readonly warnings: readonly string[];
 }
 
 /** The lines of the approval card, each as full sentences. */

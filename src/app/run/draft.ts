@@ -29,7 +29,7 @@ import { replyWithCardLink } from '../routing/card-link.ts';
 import { buildActionRecord } from '../button-tokens/action-token.ts';
 import { saveRecommendation } from './recommendation.ts';
 import { getApprovalTerms } from '../../domain/policy/policy.ts';
-import type { UpgradeCardContext } from '../../procedures/procedure.ts';
+import type { RolloutCardContext, UpgradeCardContext } from '../../procedures/procedure.ts';
 
 export type AcceptedPlan = Extract<PlanResult, { kind: 'plan' }>;
 
@@ -42,6 +42,7 @@ export interface PlanSubmission {
   readonly incident: IncidentDetails | null;
   /** Extra details for the card of an upgrade. */
   readonly upgrade?: UpgradeCardContext;
+  readonly rollout: RolloutCardContext | undefined;
   /** The title to use if the run is refused, such as `Not recovering prod`. */
   readonly refusalTitle: string;
 }
@@ -70,7 +71,12 @@ export async function submitForApproval(
   const about = { cluster: cluster.name, run: id };
   const { recommended, alternatives } = planned;
   const upgradeDetails = submission.upgrade === undefined ? {} : { upgrade: submission.upgrade };
-  await saveRecommendation(deps.store, id, { recommended, alternatives, ...upgradeDetails });
+  await saveRecommendation(deps.store, id, {
+    recommended,
+    alternatives,
+    rollout: submission.rollout,
+    ...upgradeDetails,
+  });
   const drafted = await deps.store.draftRun({
     run,
     ...(incident === null ? {} : { incident: buildOpenIncidentRequest(ctx, cluster, incident) }),

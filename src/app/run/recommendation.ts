@@ -10,13 +10,14 @@ import type { Alternative } from '../../domain/plan/plan.ts';
 import { META_KEYS } from '../../ports/meta-keys.ts';
 import type { Store } from '../../ports/store.ts';
 import { STORED_MEMBER, lenientArray } from '../context/stored-schemas.ts';
-import type { UpgradeCardContext } from '../../procedures/procedure.ts';
+import type { RolloutCardContext, UpgradeCardContext } from '../../procedures/procedure.ts';
 
 export interface Recommendation {
   readonly recommended: boolean;
   readonly alternatives: readonly Alternative[];
   /** Present only for upgrades. */
   readonly upgrade?: UpgradeCardContext;
+  readonly rollout?: RolloutCardContext | undefined;
 }
 
 const SESSION = z.object({
@@ -33,10 +34,9 @@ const RECOMMENDATION = z.object({
       sessions: z.array(SESSION),
       lastGapMs: z.number().nullable(),
       lastWaitMs: z.number().nullable().exactOptional(),
-      after: z.string().exactOptional(),
-      warnings: z.array(z.string()).exactOptional(),
     })
     .exactOptional(),
+  rollout: z.object({ after: z.string().exactOptional(), warnings: z.array(z.string()) }).exactOptional(),
 });
 
 const NO_RECOMMENDATION: Recommendation = { recommended: false, alternatives: [] };

@@ -251,6 +251,7 @@ export async function loadPlanView(deps: RenderDeps, run: Run, platform: Platfor
     recommended: recommendation.recommended,
     alternatives: recommendation.alternatives,
     ...(recommendation.upgrade === undefined ? {} : { upgrade: recommendation.upgrade }),
+    rollout: recommendation.rollout,
     requestedBy: run.requesterDescribedAs,
     reason: run.reason,
     approvals: counting,

@@ -11,7 +11,6 @@ import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import { computePlanDigest } from '../../domain/plan/digest.ts';
 import type { Plan } from '../../domain/plan/plan.ts';
 import type { Refusal } from '../../domain/remediation/refusal.ts';
-import type { CompiledStep } from '../../domain/plan/step.ts';
 import { findBlockingRun, OPEN_STATES, findPrecedingUpgrade } from '../../domain/run/run.ts';
 import type { ProbeResult } from '../../planner/inconclusive.ts';
 import { type PlannerResult, listRefusalCodes } from '../../planner/planner-result.ts';
@@ -28,8 +27,9 @@ import { postIncidentLog } from '../incident/incident-log.ts';
 import type { IncidentDetails } from '../incident/incidents.ts';
 import { inspectCluster, type ClusterInspection } from '../status/inspect-cluster.ts';
 import { planningPolicy } from '../status/probe-cluster.ts';
-import { submitForApproval, activeRunRefusal, type AcceptedPlan } from './draft.ts';
+import { submitForApproval, activeRunRefusal, type PlanSubmission } from './draft.ts';
 import { buildPlanFiles } from './plan-files.ts';
+import { loadRolloutContext } from './rollout-context.ts';
 import { resolveStartTime } from './start-time.ts';
 import { expireOverdueRuns } from './visible-runs.ts';
 import type { ClusterObservation } from '../../domain/observation/observation.ts';
@@ -108,13 +108,22 @@ export async function requestPlan(
     startsAt.value === null
       ? markRepair(answer.plan, inspection.diagnosis)
       : await schedule(deps.store, answer.plan, startsAt.value);
-  const planned = { ...answer, plan };
+  const { plan: covered, card: rollout } = await loadRolloutContext(ctx, cluster, plan);
+  const planned = { ...answer, plan: covered };
   const compiled = compilePlan(planned.plan);
-  if (dryRun) return showDryRun(ctx, cluster, planned, compiled, reason, inspection.answer);
+  if (dryRun) return showDryRun(ctx, cluster, { planned, compiled, reason, rollout }, inspection.answer);
   await inspection.closeProgress();
   const incident = await planning.findIncident(inspection.diagnosis, planned.plan);
   const { refusalTitle } = planning;
-  const isSubmitted = await submitForApproval(ctx, cluster, { run, planned, compiled, reason, incident, refusalTitle });
+  const isSubmitted = await submitForApproval(ctx, cluster, {
+    run,
+    planned,
+    compiled,
+    reason,
+    incident,
+    rollout,
+    refusalTitle,
+  });
   // In the console, the log would push the approval prompt off the screen.
   if (isSubmitted && incident !== null && ctx.address.platform !== 'console') {
     await postIncidentLog(deps, cluster, inspection.diagnosis, ctx.detached);
@@ -147,9 +156,7 @@ async function refusePlan(
 async function showDryRun(
   ctx: CommandContext,
   cluster: ClusterConfig,
-  planned: AcceptedPlan,
-  compiled: readonly CompiledStep[],
-  reason: string | null,
+  { planned, compiled, reason, rollout }: Pick<PlanSubmission, 'planned' | 'compiled' | 'reason' | 'rollout'>,
   answer: ClusterInspection['answer'],
 ): Promise<void> {
   const view = {
@@ -160,6 +167,7 @@ async function showDryRun(
     expiresAt: null,
     recommended: planned.recommended,
     alternatives: planned.alternatives,
+    rollout,
     requestedBy: formatPerson(ctx.person),
     reason,
     approvals: [],

@@ -48,7 +48,7 @@ import { chooseTarget, type UpgradeCandidates, type UpgradeTarget } from './choo
 import { fetchListedVersions, fetchUpgradeCandidates } from './fetch-candidates.ts';
 import { buildAbortActions, endPreparation, renderAborted, runPreparation } from '../run/preparations.ts';
 import { createProgressCard } from '../run/progress-card.ts';
-import { loadRolloutContext } from './rollout-context.ts';
+import { loadRolloutContext } from '../run/rollout-context.ts';
 import { findSourceRefusal, findStagingRefusal, selectStagedVersion } from './staging-refusal.ts';
 import { shortVersion } from '../../text/grammar.ts';
 import { isOlderRelease } from '../../domain/observation/release.ts';
@@ -331,8 +331,8 @@ async function stageAndPlan(
       sessions,
       lastGapMs: predictDowntime(plan, earlier),
       lastWaitMs: predictWait(plan, earlier),
-      ...rollout.card,
     },
+    rollout: rollout.card,
     refusalTitle: formatRefusalTitle(cluster, direction),
   });
 }

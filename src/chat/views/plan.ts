@@ -54,7 +54,7 @@ import {
 } from '../build.ts';
 import type { Action, Block, Message, Tone } from '../message.ts';
 import { formatRequestCommand } from '../../domain/plan/operations/requests.ts';
-import type { UpgradeCardContext } from '../../procedures/procedure.ts';
+import type { RolloutCardContext, UpgradeCardContext } from '../../procedures/procedure.ts';
 import { getPackaging } from '../../domain/observation/packaging.ts';
 
 export interface PlanView {
@@ -68,6 +68,7 @@ export interface PlanView {
   readonly recommended: boolean;
   readonly alternatives: readonly Alternative[];
   readonly upgrade?: UpgradeCardContext;
+  readonly rollout?: RolloutCardContext | undefined;
   readonly requestedBy: string;
   readonly reason: string | null;
   readonly approvals: readonly ApprovalRecord[];
@@ -187,11 +188,11 @@ export function planDetailMessage(view: PlanView, listSql: ListStepSql): Message
  * with an Approve button has these blocks.
  */
 export function approvalCardBlocks(view: PlanView): readonly Block[] {
-  const { plan, upgrade } = view;
+  const { plan, upgrade, rollout } = view;
   return [
     ...criticalWarningBlocks(plan),
     ...requestBlocks(view),
-    summaryBlock([...startFields(view), ...summarizePlan(plan, upgrade)]),
+    summaryBlock([...startFields(view), ...summarizePlan(plan, upgrade, rollout?.warnings)]),
   ];
 }
 
@@ -204,10 +205,10 @@ function formatTitle({ run, plan, approvals }: PlanView): string {
 }
 
 function startFields(view: PlanView): readonly (readonly [string, string])[] {
-  const { startsAt, follows } = view.plan;
+  const { startsAt } = view.plan;
   return startsAt === undefined
     ? []
-    : [[PLAN_CARD.starts(), PLAN_CARD.startTime(formatInWindowZone(view, startsAt), follows, view.upgrade?.after)]];
+    : [[PLAN_CARD.starts(), PLAN_CARD.startTime(formatInWindowZone(view, startsAt), view.plan, view.rollout?.after)]];
 }
 
 function formatInWindowZone({ now, windowZone = 'UTC' }: PlanView, at: number): string {

@@ -155,7 +155,8 @@ interface ReasonEvents {
   /** The run holds shell scripts, as stored by Lockstep version `by`, which the cluster's access mode cannot run. */
   'needs-shell': { readonly by: string; readonly access: AccessMode };
   'upgrade-not-done': { readonly run: RunId };
-  'rollout-held': { readonly after: ClusterName; readonly obstacle: RolloutObstacle };
+  /** `strategy` is that of the held run. Lockstep 0.7.0 held only upgrades, and did not store it. */
+  'rollout-held': { readonly after: ClusterName; readonly obstacle: RolloutObstacle; readonly strategy?: RunType };
   'other-run-open': { readonly run: RunId };
   'not-configured': { readonly cluster: ClusterName };
   /**
@@ -382,12 +383,13 @@ export type RunEvent<Code extends keyof RunEventFields = keyof RunEventFields> =
 
 export type RemediationCode = keyof RemediationEvents;
 
-/** Why an upgrade may not follow another cluster yet. `runs` are the other versions that its members have. */
+/** Why a run may not follow another cluster yet. `runs` are the other versions that its members have. */
 export type RolloutObstacle =
-  | { readonly of: 'outage' | 'unread' | 'unconfigured' }
+  | { readonly of: 'outage' | 'unread' | 'unconfigured' | 'reboot-due' }
+  | { readonly of: 'no-run'; readonly since: number }
   | { readonly of: 'incident'; readonly incident: IncidentId }
   | { readonly of: 'incident-since'; readonly incident: IncidentId; readonly severity: IncidentEventSeverity }
-  | { readonly of: 'upgrade-failed' | 'run-open' | 'run-paused'; readonly run: RunId }
+  | { readonly of: 'upgrade-failed' | 'run-failed' | 'run-waiting' | 'run-open' | 'run-paused'; readonly run: RunId }
   | { readonly of: 'problem'; readonly title: string }
   | { readonly of: 'other-release'; readonly runs: readonly string[] };
 

@@ -5,7 +5,7 @@
 import { computePlanDigest } from '../../domain/plan/digest.ts';
 import { checkChangeWindow } from '../../domain/policy/policy.ts';
 import type { ApprovalScope } from '../../domain/run/admission.ts';
-import { type Run, isEnded } from '../../domain/run/run.ts';
+import { type Run, isDeferred, isEnded } from '../../domain/run/run.ts';
 import type { RunEvent } from '../../domain/timeline/event-payloads.ts';
 import type { RunContext } from '../run-context.ts';
 import { checkAccessMode } from './member-access.ts';
@@ -61,6 +61,12 @@ export function checkVersion({ deps }: RunContext, { codeVersion }: Run): RunEve
 /** Returns null if the stored plan and calls are those that were approved, whichever version has stored them. */
 export function checkDigest({ plan, compiled, digest }: Run): RunEvent | null {
   return computePlanDigest(plan, compiled) === digest ? null : { code: 'digest-differs' };
+}
+
+/** Whether the run waits for an upgrade that has yet to end. A paused upgrade needs a person, and is not waited for. */
+export async function isWaitingForUpgrade({ deps }: RunContext, { plan }: Run): Promise<boolean> {
+  const upgrade = plan.follows === undefined ? null : await deps.store.findRun(plan.follows);
+  return upgrade !== null && (isDeferred(upgrade) || upgrade.state === 'running');
 }
 
 /** Returns null unless the run follows an upgrade that has ended without success. */

@@ -1,11 +1,19 @@
-/** Collects the evidence on which a rollout is decided, and holds a scheduled upgrade back without it. */
+/** Collects the evidence on which a rollout is decided, and holds a scheduled run back without it. */
 import type { ClusterName } from '../../domain/common/ids.ts';
 import type { RunEvent } from '../../domain/timeline/event-payloads.ts';
 import { getPackaging } from '../../domain/observation/packaging.ts';
-import { isDowngrade } from '../../domain/plan/plan.ts';
+import type { Plan } from '../../domain/plan/plan.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { formatFindingTitle } from '../../advice/finding-advice.ts';
-import { type ClusterHistory, findRolloutObstacle, isExpected, type RolloutEvidence } from '../../planner/rollout.ts';
+import { getMaintenanceRound } from '../../planner/maintenance-round.ts';
+import {
+  type ClusterHistory,
+  findRolloutObstacle,
+  followsFirstCluster,
+  isExpected,
+  type RolloutChange,
+  type RolloutEvidence,
+} from '../../planner/rollout.ts';
 import { applyAcceptances } from '../../advice/triage.ts';
 import type { Store } from '../../ports/store.ts';
 import type { RunnerDeps } from '../deps.ts';
@@ -31,14 +39,24 @@ export async function loadRolloutEvidence(
   return {
     ...(await loadClusterHistory(store, observation.cluster)),
     diagnosis: applyAcceptances(observation, diagnosis, releases),
+    members: observation.members,
     problems: observation.known?.problems ?? [],
     formatTitle: (finding) => formatFindingTitle(finding, getPackaging(diagnosis)),
   };
 }
 
-/** Returns the cluster whose upgrade this run must follow, if there is one. */
+export async function loadRolloutChange(
+  { store, clock }: Pick<RunnerDeps, 'store' | 'clock'>,
+  plan: Plan,
+): Promise<RolloutChange> {
+  if (plan.upgrade !== undefined) return { kind: 'upgrade', upgrade: plan.upgrade };
+  const ownRuns = await store.listRuns({ cluster: plan.cluster, states: ['succeeded'], limit: MAX_RUNS });
+  return { kind: 'maintenance', round: getMaintenanceRound(plan, ownRuns, clock.nowMs()) };
+}
+
+/** Returns the cluster that this run must follow, if there is one. */
 export function findFirstCluster({ deps, cluster }: RunContext, { plan }: Run): ClusterName | undefined {
-  if (plan.upgrade === undefined || plan.startsAt === undefined || isDowngrade(plan)) return undefined;
+  if (plan.startsAt === undefined || !followsFirstCluster(plan)) return undefined;
   return (deps.findCluster(plan.cluster) ?? cluster).upgradeAfter;
 }
 
@@ -52,14 +70,13 @@ export interface RolloutHold {
 export async function checkRollout(context: RunContext, run: Run): Promise<RolloutHold | null> {
   const { deps } = context;
   const after = findFirstCluster(context, run);
-  const { upgrade } = run.plan;
-  if (after === undefined || upgrade === undefined) return null;
+  if (after === undefined) return null;
+  const held = { code: 'rollout-held', after, strategy: run.strategy } as const;
   const cluster = deps.findCluster(after);
-  if (cluster === undefined)
-    return { event: { code: 'rollout-held', after, obstacle: { of: 'unconfigured' } }, isExpected: false };
+  if (cluster === undefined) return { event: { ...held, obstacle: { of: 'unconfigured' } }, isExpected: false };
   const evidence = await loadRolloutEvidence(deps, await reprobeCluster({ ...context, cluster }));
-  const rollout = { ...run.plan, upgrade };
+  const rollout = { ...run.plan, change: await loadRolloutChange(deps, run.plan) };
   const obstacle = findRolloutObstacle(rollout, evidence);
   if (obstacle === null) return null;
-  return { event: { code: 'rollout-held', after, obstacle }, isExpected: isExpected(obstacle, rollout, evidence) };
+  return { event: { ...held, obstacle }, isExpected: isExpected(obstacle, rollout, evidence) };
 }

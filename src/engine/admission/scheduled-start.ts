@@ -2,12 +2,12 @@
  * Waits for the scheduled start of an approved run. Meanwhile it forecasts whether the run would start, and rechecks
  * the run and posts a reminder one hour before. All state is in the database, so the wait continues after a restart.
  */
-import { findStartBlock, isDeferred, type Run } from '../../domain/run/run.ts';
+import { findStartBlock, type Run } from '../../domain/run/run.ts';
 import { getEntryPayloads } from '../../domain/run/legacy-timeline-text.ts';
 import { withoutMembers } from '../../procedures/shared/stale-entries.ts';
 import type { RunContext } from '../run-context.ts';
 import { endAsStale } from '../completion/finish-run.ts';
-import { checkStart, checkPrecedingUpgrade } from './permission.ts';
+import { checkStart, checkPrecedingUpgrade, isWaitingForUpgrade } from './permission.ts';
 import { createForecaster } from './start-forecast.ts';
 
 const REMINDER_LEAD_MS = 60 * 60_000;
@@ -19,12 +19,6 @@ const LAST_FORECAST_MS = 5 * 60_000;
 
 export function isStartInFuture({ plan }: Run, now: number): boolean {
   return plan.startsAt !== undefined && now < plan.startsAt;
-}
-
-/** Whether the run waits for an upgrade that has yet to end. A paused upgrade needs a person, and is not waited for. */
-export async function isWaitingForUpgrade({ deps }: RunContext, { plan }: Run): Promise<boolean> {
-  const upgrade = plan.follows === undefined ? null : await deps.store.findRun(plan.follows);
-  return upgrade !== null && (isDeferred(upgrade) || upgrade.state === 'running');
 }
 
 /**
@@ -57,12 +51,11 @@ export async function awaitStart(context: RunContext): Promise<boolean> {
   return false;
 }
 
-/** A reboot that waits for its upgrade fits the cluster only after it, and the upgrade has a forecast of its own. */
 async function forecastIfWaiting(context: RunContext, forecast: ReturnType<typeof createForecaster>): Promise<void> {
   const run = await context.journal.read();
   const remainingMs = (run.plan.startsAt ?? 0) - context.deps.clock.nowMs();
   if (run.state !== 'approved' || remainingMs < LAST_FORECAST_MS) return;
-  if ((await isWaitingForUpgrade(context, run)) || (await checkPrecedingUpgrade(context, run)) !== null) return;
+  if ((await checkPrecedingUpgrade(context, run)) !== null) return;
   // The configuration may have been reloaded during the wait.
   const cluster = withoutMembers(context.deps.findCluster(run.cluster) ?? context.cluster, run.plan.staleEntries ?? []);
   await forecast({ ...context, cluster }, run);

@@ -6,19 +6,19 @@ import type { ClusterName } from '../../domain/common/ids.ts';
 import type { RunEvent } from '../../domain/timeline/event-payloads.ts';
 import { findStartBlock, isRunInProgress, type Run } from '../../domain/run/run.ts';
 import { DAY_MS, MINUTE_MS } from '../../domain/time/units.ts';
-import { isLasting } from '../../planner/rollout.ts';
+import { isLasting, needsRunOnFirstCluster } from '../../planner/rollout.ts';
 import type { Store } from '../../ports/store.ts';
 import { reprobeForPlan } from '../reprobe.ts';
 import type { RunContext } from '../run-context.ts';
-import { checkStart } from './permission.ts';
+import { checkStart, isWaitingForUpgrade } from './permission.ts';
 import { findDifference } from './plan-check.ts';
-import { checkRollout, findFirstCluster } from './rollout.ts';
+import { checkRollout, findFirstCluster, type RolloutHold } from './rollout.ts';
 
 /** The time between two checks, unless Lockstep learns of a change. */
 const CHECK_INTERVAL_MS = 15 * MINUTE_MS;
 /** An obstacle that may pass is reported after that interval, or after this share of the time until the start. */
 const CONFIRMATION_SHARE = 1 / 4;
-/** A new upgrade or incident is among this many of a cluster's newest. */
+/** A new run or incident is among this many of a cluster's newest. */
 const NEWEST = 3;
 const CHANGE_KINDS = ['finding-cleared', 'finding-appeared', 'revision-changed'] as const;
 
@@ -76,18 +76,32 @@ async function summarizeCluster(store: Store, cluster: ClusterName): Promise<rea
 }
 
 async function forecastStart(context: RunContext, run: Run): Promise<Forecast> {
+  if (await isWaitingForUpgrade(context, run)) return forecastAfterUpgrade(context, run);
   const forbidden = await checkStart(context, run, 'all');
   // A chat platform that is down can make an approver's group look empty.
   if (forbidden !== null) return { kind: 'blocked', why: forbidden, isLasting: forbidden.code !== 'approvals-lapsed' };
   const held = await checkRollout(context, run);
   if (held?.event.obstacle.of === 'run-open') return { kind: 'unknown' };
-  if (held !== null && !held.isExpected)
-    return { kind: 'blocked', why: held.event, isLasting: isLasting(held.event.obstacle) };
+  if (held !== null && !held.isExpected) return toBlocked(held);
 
   const active = await context.deps.store.findActiveRun(run.cluster);
   if (active !== null && isRunInProgress(active)) return { kind: 'unknown' };
   const difference = findDifference(context, run, await reprobeForPlan(context, run), { isLeaseLost: true });
   return difference === null ? { kind: 'possible' } : { kind: 'blocked', why: difference.what, isLasting: false };
+}
+
+/**
+ * A run that waits for its upgrade fits the cluster only after it. The upgrade has a forecast of its own, which reports
+ * every obstacle that the two runs share.
+ */
+async function forecastAfterUpgrade(context: RunContext, run: Run): Promise<Forecast> {
+  const held = await checkRollout(context, run);
+  if (held !== null && needsRunOnFirstCluster(held.event.obstacle)) return toBlocked(held);
+  return held === null || held.event.obstacle.of === 'run-waiting' ? { kind: 'possible' } : { kind: 'unknown' };
+}
+
+function toBlocked({ event }: RolloutHold): Forecast {
+  return { kind: 'blocked', why: event, isLasting: isLasting(event.obstacle) };
 }
 
 /** The run's explanation holds the last report, so a restart repeats none. */

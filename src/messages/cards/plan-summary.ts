@@ -27,19 +27,18 @@ export function summarizeLosses(plan: Plan): readonly SummaryLine[] {
       ];
 }
 
-export function summarizePlan(plan: Plan, context?: UpgradeCardContext): readonly SummaryLine[] {
+export function summarizePlan(
+  plan: Plan,
+  context?: UpgradeCardContext,
+  warnings: readonly string[] = [],
+): readonly SummaryLine[] {
   const pkg = getPackaging(plan);
   const impact = describePlan(plan, context);
   const lines: readonly SummaryLine[] = [
     ['Action', impact.action],
     ['Channel', impact.channel ?? ''],
     ['Irreversible', impact.irreversible ?? ''],
-    [
-      'Warning',
-      [...(pkg.isTested ? [] : [formatUntested(pkg)]), ...(context?.warnings ?? []), ...(impact.warnings ?? [])].join(
-        ' ',
-      ),
-    ],
+    ['Warning', [...(pkg.isTested ? [] : [formatUntested(pkg)]), ...warnings, ...(impact.warnings ?? [])].join(' ')],
     ['Downtime', joinSentences(impact.downtime, formatShutdownWait(plan))],
     ['Instances', impact.instances],
     ['Site checks', formatSiteChecks(plan)],

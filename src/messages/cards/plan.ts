@@ -1,4 +1,5 @@
 /** Text of the approval card and its Details view. */
+import { formatRolloutCondition } from '../rollout.ts';
 import { lxdCommand, richText } from '../../domain/common/rich-text.ts';
 import type { PatchParams } from '../../domain/plan/step-kinds.ts';
 import { includesNewInstances, listDeadMembers, requiresBreakGlass, type Plan } from '../../domain/plan/plan.ts';
@@ -79,9 +80,12 @@ export const PLAN_CARD = {
   strategyLabel: (strategy: string) => (isOperation(strategy) ? 'Run type ' : 'Strategy '),
   footnote: (run: string, plan: Plan) => `Run ${run} · ${formatPlanLabel(plan)}`,
   fullScripts: () => 'Long scripts are not shown in full here. To read them, run ',
-  startTime: (at: string, follows: string | undefined, after: string | undefined) => {
-    if (follows !== undefined) return `${at}, once upgrade ${follows} has succeeded`;
-    return after === undefined ? at : `${at}, if this release has worked on ${after} until then`;
+  startTime: (at: string, { follows, strategy }: Plan, after: string | undefined) => {
+    const conditions = [
+      ...(follows === undefined ? [] : [`once upgrade ${follows} has succeeded`]),
+      ...(after === undefined ? [] : [`if ${formatRolloutCondition(after, strategy)}`]),
+    ];
+    return conditions.length === 0 ? at : `${at}, ${conditions.join(', and ')}`;
   },
   windowClosed: (opensAt: string, hasApprovers: boolean) =>
     hasApprovers

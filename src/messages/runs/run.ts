@@ -348,7 +348,7 @@ const EVENT_MESSAGES: EventFormatters<SentenceCode> = {
   'needs-shell': ({ by, access }) =>
     `The run was planned by Lockstep ${by} as shell scripts, which cannot run with ssh.access: ${access}, so it needs a new plan.`,
   'upgrade-not-done': ({ run }) => `The run was to follow upgrade ${run}, which did not succeed.`,
-  'rollout-held': ({ after, obstacle }) => formatRolloutHeld(after, obstacle),
+  'rollout-held': ({ after, obstacle, strategy = 'upgrade' }) => formatRolloutHeld(after, obstacle, strategy),
   'other-run-open': ({ run }) =>
     `Run ${run} had not ended at the scheduled start, and only one run may change a cluster at a time.`,
   'not-configured': ({ cluster }) => `Cluster ${cluster} is no longer configured.`,

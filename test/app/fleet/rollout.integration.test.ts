@@ -27,8 +27,9 @@ const crash = (site, members = ['m2', 'm3']) =>
 async function schedule(team) {
   for (const line of [
     'upgrade staging --at "in 5m"',
-    'upgrade prod --at "in 20m"',
-    'reboot prod --needed --at "in 20m"',
+    'reboot staging --needed --at "in 5m"',
+    'upgrade prod --at "in 40m"',
+    'reboot prod --needed --at "in 40m"',
   ])
     await team.type('Ada', line);
   for (const { id, plan } of (await listRuns(team)).toReversed())
@@ -41,9 +42,10 @@ async function schedule(team) {
 test('prod follows staging, and is rebooted after its upgrade', async () => {
   const team = await start({ upgradeAfter: 'staging' });
   await schedule(team);
-  await team.watch(45);
+  await team.watch(65);
   expect(await listResults(team)).toEqual([
     'staging upgrade succeeded',
+    'staging reboot succeeded',
     'prod upgrade succeeded',
     'prod reboot succeeded',
   ]);
@@ -52,10 +54,10 @@ test('prod follows staging, and is rebooted after its upgrade', async () => {
 test('an outage on staging stops the rollout, and its card names the upgrade', async () => {
   const team = await start({ upgradeAfter: 'staging' });
   await schedule(team);
-  await team.watch(10);
+  await team.watch(30);
   crash(team.sites.staging);
   const [card, forecast] = listCalls(await team.watch(4));
-  expect(card).toMatchObject(saying(/began \d+ min after the upgrade/));
+  expect(card).toMatchObject(saying(/began \d+ min after the rolling reboot/));
   expect(forecast).toMatchObject(saying(/will not start.*critical incident.*status staging/s, TO_REQUESTER));
   expect(team.events.at(-1)).toMatchObject(saying(/will not start/, { event: 'warning', cluster: 'prod' }));
   expect(await listResults(team)).toContain('prod upgrade approved');
@@ -63,7 +65,12 @@ test('an outage on staging stops the rollout, and its card names the upgrade', a
   expect(listCalls(await team.watch(10))).toMatchObject([
     saying(/upgraded only after staging.*critical incident.*status staging/s, TO_REQUESTER),
   ]);
-  expect(await listResults(team)).toEqual(['staging upgrade succeeded', 'prod upgrade stale', 'prod reboot stale']);
+  expect(await listResults(team)).toEqual([
+    'staging upgrade succeeded',
+    'staging reboot succeeded',
+    'prod upgrade stale',
+    'prod reboot stale',
+  ]);
   expect(team.sites.prod.member('m1').revision).toBe(team.sites.prod.builds.lower.revision);
 });
 

@@ -2,7 +2,7 @@
  * No cluster is upgraded after the one that it follows was harmed, and a harmless warning there stops no rollout. What the
  * story has done to the simulator says whether there was harm.
  *
- * @covers src/engine/admission src/planner/rollout.ts src/app/upgrade
+ * @covers src/engine/admission src/planner/rollout.ts src/app/upgrade src/app/run/rollout-context.ts
  */
 import { expect, test } from 'vitest';
 import { setInstanceState } from '../../simulator/model-services.ts';

@@ -1,9 +1,10 @@
-/** What an upgrade's card says about the same release on the other clusters. */
+/** What the card of an upgrade, a host update or a reboot says about the same change on the other clusters. */
+import type { RunType } from '../../domain/common/operation-names.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import type { UpgradeFacts } from '../../domain/plan/effects.ts';
-import { isDowngrade, type Plan } from '../../domain/plan/plan.ts';
+import type { Plan } from '../../domain/plan/plan.ts';
 import { DAY_MS } from '../../domain/time/units.ts';
-import { loadClusterHistory, loadRolloutEvidence } from '../../engine/admission/rollout.ts';
+import { loadClusterHistory, loadRolloutChange, loadRolloutEvidence } from '../../engine/admission/rollout.ts';
 import {
   formatIncidentAfterRelease,
   formatKnownIncidents,
@@ -14,12 +15,13 @@ import {
 import {
   findRolloutObstacle,
   findStartedUpgrade,
+  followsFirstCluster,
   isExpected,
-  listIncidentsSinceRelease,
+  listIncidentsSinceChange,
   type Rollout,
   type RolloutEvidence,
 } from '../../planner/rollout.ts';
-import type { UpgradeCardContext } from '../../procedures/procedure.ts';
+import type { RolloutCardContext } from '../../procedures/procedure.ts';
 import { isOwnChannel } from '../context/audience.ts';
 import { findCluster } from '../context/cluster-lookup.ts';
 import type { CommandContext } from '../context/command-context.ts';
@@ -33,7 +35,7 @@ const SUSPECT_MS = DAY_MS;
 interface RolloutContext {
   /** The plan with the incidents of which its card warns, so that the approval covers them. */
   readonly plan: Plan;
-  readonly card: Pick<UpgradeCardContext, 'after' | 'warnings'>;
+  readonly card?: RolloutCardContext;
 }
 
 export async function loadRolloutContext(
@@ -41,34 +43,46 @@ export async function loadRolloutContext(
   cluster: ClusterConfig,
   plan: Plan,
 ): Promise<RolloutContext> {
-  const { upgrade, startsAt } = plan;
-  if (upgrade === undefined || isDowngrade(plan)) return { plan, card: {} };
+  if (!followsFirstCluster(plan)) return { plan };
+  const { upgrade, startsAt, strategy } = plan;
   const first = findCluster(ctx.deps, cluster.upgradeAfter ?? '');
-  const others = visibleClusters(ctx.person, ctx.deps.clusters).filter(
-    ({ name }) => name !== cluster.name && name !== first?.name,
-  );
-  const elsewhere = (
-    await Promise.all(others.map((other) => listIncidentWarnings(ctx, cluster, other, upgrade)))
-  ).flat();
+  const elsewhere = upgrade === undefined ? [] : await listWarningsFromElsewhere(ctx, cluster, upgrade);
   if (first === undefined) return { plan, card: { warnings: elsewhere } };
 
+  const change = await loadRolloutChange(ctx.deps, plan);
   const evidence = await loadRolloutEvidence(ctx.deps, await probeCluster(ctx, first, REPORT_POLICY));
-  const resolved = listIncidentsSinceRelease(upgrade, evidence).filter(({ state }) => state === 'resolved');
+  const resolved = listIncidentsSinceChange(change, evidence).filter(({ state }) => state === 'resolved');
   const knownIncidents = resolved.map(({ id, reopens }) => ({ id, reopens }));
   const warnings = [
-    ...listObstacleWarnings(first.name, { ...plan, upgrade, knownIncidents }, evidence),
-    ...(resolved.length === 0 ? [] : [formatKnownIncidents(first.name, resolved)]),
+    ...listObstacleWarnings(first.name, strategy, { ...plan, change, knownIncidents }, evidence),
+    ...(resolved.length === 0 ? [] : [formatKnownIncidents(first.name, resolved, strategy)]),
     ...elsewhere,
   ];
   if (startsAt === undefined) return { plan, card: { warnings } };
   return { plan: resolved.length === 0 ? plan : { ...plan, knownIncidents }, card: { after: first.name, warnings } };
 }
 
-function listObstacleWarnings(first: string, rollout: Rollout, evidence: RolloutEvidence): readonly string[] {
+function listObstacleWarnings(
+  first: string,
+  type: RunType,
+  rollout: Rollout,
+  evidence: RolloutEvidence,
+): readonly string[] {
   const obstacle = findRolloutObstacle(rollout, evidence);
   if (obstacle === null) return [];
-  if (rollout.startsAt === undefined) return [formatRolloutWarning(first, obstacle)];
-  return isExpected(obstacle, rollout, evidence) ? [] : [formatScheduledRolloutWarning(first, obstacle)];
+  if (rollout.startsAt === undefined) return [formatRolloutWarning(first, obstacle, type)];
+  return isExpected(obstacle, rollout, evidence) ? [] : [formatScheduledRolloutWarning(first, obstacle, type)];
+}
+
+async function listWarningsFromElsewhere(
+  ctx: CommandContext,
+  cluster: ClusterConfig,
+  upgrade: UpgradeFacts,
+): Promise<readonly string[]> {
+  const others = visibleClusters(ctx.person, ctx.deps.clusters).filter(
+    ({ name }) => name !== cluster.name && name !== cluster.upgradeAfter,
+  );
+  return (await Promise.all(others.map((other) => listIncidentWarnings(ctx, cluster, other, upgrade)))).flat();
 }
 
 async function listIncidentWarnings(
