@@ -50,7 +50,7 @@ clusters:
       to: "05:00"
       timezone: UTC
       exemptRepairs: true               # the repair of an outage may start at any time; default: false
-    # upgradeAfter: staging             # a scheduled upgrade starts only if that cluster runs the release and has no outage
+    # upgradeAfter: staging             # a scheduled upgrade, host update or reboot starts only if it has worked on that cluster
     backups:                            # optional; backups on members are pruned after a successful run, if both rules allow it
       keep: 5                           # always keep this many of the newest backups
       olderThan: 30d                    # only remove backups older than this

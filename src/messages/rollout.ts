@@ -33,7 +33,7 @@ function formatObstacle(cluster: string, obstacle: RolloutObstacle, { run, chang
     case 'no-run':
       return `Lockstep has run no ${run} on ${cluster} since ${clockTime(obstacle.since)}`;
     case 'reboot-due':
-      return `${cluster} needs a reboot, but its ${change} rebooted no host`;
+      return `${cluster} needs a reboot, and its ${change} has rebooted no host`;
     case 'incident-since':
       return `${cluster} has had the ${obstacle.severity} incident ${obstacle.incident} since its ${change}`;
     case 'incident':
@@ -63,7 +63,7 @@ function findWayOut(cluster: string, { of }: RolloutObstacle, { run, suspect }: 
   const ways: Partial<Record<RolloutObstacle['of'], string>> = {
     'upgrade-failed': `If ${suspect} was not the cause, plan this ${run} without --at.`,
     'run-failed': `Repeat it there first, or plan this ${run} without --at.`,
-    'no-run': `Plan one there for an earlier time. If ${cluster} needs none, plan this ${run} without --at.`,
+    'no-run': 'Request one there first. It also counts if it finds nothing to do.',
     'reboot-due': `Reboot ${cluster} first, or plan this ${run} without --at.`,
     'incident-since': `If ${suspect} was not the cause, plan this ${run} again once the incident is resolved.`,
     problem: `If ${suspect} is not the cause, repair the problem or accept its warning.`,

@@ -6,21 +6,30 @@ import { DAY_MS } from '../domain/time/units.ts';
 
 /** Allows two weeks between the clusters, and excludes the previous month's run. */
 const MAX_ROUND_MS = 21 * DAY_MS;
+/** A request selects its packages, so an older finding that the first cluster needs none says nothing about them. */
+const MAX_IDLE_AGE_MS = DAY_MS;
 
 /** The period in which the first cluster must have had its run, for a run of this type. */
 export interface MaintenanceRound {
   readonly type: RunType;
   readonly since: number;
   readonly until: number;
+  readonly requestedAt: number;
+}
+
+/** A request that was refused because it had nothing to do. */
+export interface IdleRequest {
+  readonly type: RunType;
+  readonly at: number;
 }
 
 /** A round begins when the previous one ended on the plan's own cluster, so that one success releases each host once. */
-export function getMaintenanceRound(plan: Plan, ownRuns: readonly Run[], now: number): MaintenanceRound {
-  const until = plan.startsAt ?? now;
+export function getMaintenanceRound(plan: Plan, ownRuns: readonly Run[], requestedAt: number): MaintenanceRound {
+  const until = plan.startsAt ?? requestedAt;
   const previous = ownRuns.find(
     (run) => run.state === 'succeeded' && run.strategy === plan.strategy && includesHosts(run.plan, plan),
   );
-  return { type: plan.strategy, since: Math.max(until - MAX_ROUND_MS, previous?.startedAt ?? 0), until };
+  return { type: plan.strategy, since: Math.max(until - MAX_ROUND_MS, previous?.startedAt ?? 0), until, requestedAt };
 }
 
 function includesHosts(earlier: Plan, plan: Plan): boolean {
@@ -47,6 +56,12 @@ function getStartTime({ startedAt, endedAt, plan, createdAt }: Run): number {
 }
 
 /** A host update reboots what is due, so it also stands for a reboot. A reboot installs nothing. */
-export function doesWorkOf({ type }: MaintenanceRound, run: Run): boolean {
-  return type === 'reboot' || run.strategy === type;
+export function doesWorkOf(round: MaintenanceRound, type: RunType): boolean {
+  return round.type === 'reboot' ? isHostMaintenance(type) : type === round.type;
+}
+
+/** Whether the first cluster was found to need no run in this round. */
+export function needsNoRun(round: MaintenanceRound, requests: readonly IdleRequest[]): boolean {
+  const since = Math.max(round.since, round.requestedAt - MAX_IDLE_AGE_MS);
+  return requests.some(({ type, at }) => at > since && doesWorkOf(round, type));
 }

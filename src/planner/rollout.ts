@@ -4,21 +4,25 @@
  *
  * Invariant: the rollout needs evidence that the change works there. Anything unknown holds it back.
  */
+import type { ClusterName } from '../domain/common/ids.ts';
 import { isHostMaintenance } from '../domain/common/operation-names.ts';
 import { assessHealth, listStaleEntries } from '../domain/diagnosis/health.ts';
 import type { Triage } from '../domain/remediation/triage.ts';
 import type { Finding } from '../domain/finding/finding.ts';
 import { getProblemTraits } from '../domain/finding/finding-kinds.ts';
 import type { Incident } from '../domain/incident/incident.ts';
-import type { RolloutObstacle } from '../domain/timeline/event-payloads.ts';
+import type { RolloutObstacle, RunEvent } from '../domain/timeline/event-payloads.ts';
 import { type KnownProblem, toProblemKey } from '../domain/observation/known-problems.ts';
-import type { MemberObservation } from '../domain/observation/observation.ts';
 import { parseReleaseVersion } from '../domain/observation/release.ts';
 import type { UpgradeFacts } from '../domain/plan/effects.ts';
+import { buildRequest, type ProcedureRequest } from '../domain/plan/operations/requests.ts';
 import { isDowngrade, type Plan } from '../domain/plan/plan.ts';
 import { listUnaccepted } from '../domain/problems/acceptance.ts';
 import { isEnded, isRunInProgress, type Run } from '../domain/run/run.ts';
-import { doesWorkOf, listRoundRuns, type MaintenanceRound } from './maintenance-round.ts';
+import { listAffectedMembers } from '../domain/run/steps.ts';
+import { doesWorkOf, type IdleRequest, listRoundRuns, type MaintenanceRound, needsNoRun } from './maintenance-round.ts';
+
+const REBOOT_IF_DUE: ProcedureRequest = { name: 'reboot', members: [], options: { needed: true } };
 
 /** What Lockstep has stored about a cluster. Runs and incidents are newest first. */
 export interface ClusterHistory {
@@ -31,7 +35,7 @@ export interface ClusterHistory {
 export interface RolloutEvidence extends ClusterHistory {
   /** From a fresh probe, with the acceptances applied. */
   readonly diagnosis: Triage;
-  readonly members: readonly MemberObservation[];
+  readonly idleRequests: readonly IdleRequest[];
   /** The problems that were open before that probe. */
   readonly problems: readonly KnownProblem[];
   readonly formatTitle: (finding: Finding) => string;
@@ -111,33 +115,24 @@ function assessUpgrade(upgrade: UpgradeFacts, evidence: RolloutEvidence): Trial 
 function assessRound(round: MaintenanceRound, evidence: RolloutEvidence): Trial {
   const runs = listRoundRuns(round, evidence.runs);
   const earliest = runs.findLast(({ startedAt }) => startedAt !== null);
-  const counterpart = runs.find((run) => doesWorkOf(round, run));
+  const counterpart = runs.find((run) => doesWorkOf(round, run.strategy));
+  const isMissing = counterpart === undefined && !needsNoRun(round, evidence.idleRequests);
   const failed = [runs[0], counterpart].find((run) => run !== undefined && hasFailed(run));
   return {
     changedAt: earliest?.startedAt ?? null,
     repaired: earliest?.incident ?? null,
     failure: failed === undefined ? null : { of: 'run-failed', run: failed.id },
-    shortfall: counterpart === undefined ? { of: 'no-run', since: round.since } : findUnfinishedWork(runs, evidence),
+    shortfall: isMissing ? { of: 'no-run', since: round.since } : findUnfinishedWork(runs, evidence),
   };
 }
 
 /** A round that had nothing to reboot counts only as long as no reboot is due, because that reboot is untested. */
-function findUnfinishedWork(runs: readonly Run[], { diagnosis, members }: RolloutEvidence): RolloutObstacle | null {
+function findUnfinishedWork(runs: readonly Run[], { diagnosis }: RolloutEvidence): RolloutObstacle | null {
   const waiting = runs.find(({ state }) => !isEnded(state));
   if (waiting !== undefined) return { of: 'run-waiting', run: waiting.id };
   const isDue = diagnosis.findings.some(({ kind }) => kind === 'reboot-due');
-  const hasRebooted = runs.some((run) => run.startedAt !== null && hasNewBoot(run.plan, members));
+  const hasRebooted = runs.some((run) => listAffectedMembers(run, 'reboot').length > 0);
   return isDue && !hasRebooted ? { of: 'reboot-due' } : null;
-}
-
-/** Whether one of the plan's hosts has booted since the plan was made. */
-function hasNewBoot({ stages }: Plan, members: readonly MemberObservation[]): boolean {
-  return stages
-    .flatMap(({ steps }) => steps)
-    .some(({ member, call }) => {
-      const bootId = members.find((observation) => observation.member === member)?.facts?.bootId;
-      return call.kind === 'reboot' && bootId != null && bootId !== call.bootId;
-    });
 }
 
 function hasFailed({ state }: Run): boolean {
@@ -201,6 +196,16 @@ export function isLasting({ of }: RolloutObstacle): boolean {
 /** Whether the obstacle is that the first cluster needs a reboot or a host update. No upgrade has such an obstacle. */
 export function needsRunOnFirstCluster({ of }: RolloutObstacle): boolean {
   return of === 'no-run' || of === 'run-failed' || of === 'reboot-due';
+}
+
+/** Returns the next step for a run of this cluster that cannot start. */
+export function getStepAfterObstacle(why: RunEvent | undefined, cluster: ClusterName): RunEvent<'look' | 'go-first'> {
+  if (why?.code !== 'rollout-held') return { code: 'look', cluster };
+  const { after, obstacle, strategy = 'upgrade' } = why;
+  if (!needsRunOnFirstCluster(obstacle)) return { code: 'look', cluster: after };
+  // Only a run that succeeds makes up for one that failed.
+  const needed = obstacle.of === 'reboot-due' || (obstacle.of === 'no-run' && strategy === 'reboot');
+  return { code: 'go-first', cluster: after, request: needed ? REBOOT_IF_DUE : buildRequest(strategy) };
 }
 
 /** Two builds of one release differ only in their revision. */

@@ -299,7 +299,7 @@ const VERSION_12 = '';
 
 /**
  * Adds an index for a cluster's last run, and converts what earlier releases have stored in other forms. It also locks
- * out Lockstep 0.7.0, which does not know the findings about an instance's disk.
+ * out Lockstep 0.7.0, which does not know the findings about an instance's disk, or why a reboot was held back.
  */
 function migrateToVersion13(database: Database): void {
   database.exec('CREATE INDEX run_by_start ON run (cluster, started_at, ordinal)');

@@ -49,7 +49,7 @@ export async function loadRolloutContext(
   const elsewhere = upgrade === undefined ? [] : await listWarningsFromElsewhere(ctx, cluster, upgrade);
   if (first === undefined) return { plan, card: { warnings: elsewhere } };
 
-  const change = await loadRolloutChange(ctx.deps, plan);
+  const change = await loadRolloutChange(ctx.deps.store, plan, ctx.deps.clock.nowMs());
   const evidence = await loadRolloutEvidence(ctx.deps, await probeCluster(ctx, first, REPORT_POLICY));
   const resolved = listIncidentsSinceChange(change, evidence).filter(({ state }) => state === 'resolved');
   const knownIncidents = resolved.map(({ id, reopens }) => ({ id, reopens }));

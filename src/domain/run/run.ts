@@ -125,7 +125,8 @@ export function findStartBlock({ explanation }: Pick<Run, 'explanation'>): RunEv
 
 /** Whether the run went stale because of a change after which the same request is refused. */
 export function isReplanRefused({ state, explanation }: Pick<Run, 'state' | 'explanation'>): boolean {
-  return state === 'stale' && explanation?.at(-1)?.code === 'look';
+  const next = explanation?.at(-1)?.code;
+  return state === 'stale' && (next === 'look' || next === 'go-first');
 }
 
 export interface RunRequest {

@@ -22,7 +22,7 @@ import type {
   StepNote,
 } from './run-details.ts';
 import type { InstanceImpact } from '../cluster/impact.ts';
-import type { OperationRequest } from '../plan/operations/requests.ts';
+import type { OperationRequest, ProcedureRequest } from '../plan/operations/requests.ts';
 
 /** An event that has no fields besides its code. */
 type NoFields = unknown;
@@ -349,6 +349,8 @@ interface RemediationEvents {
   'abort-and-plan': { readonly run: RunId; readonly cluster: ClusterName };
   explain: { readonly cluster: ClusterName };
   look: { readonly cluster: ClusterName };
+  /** The cluster that goes first needs this run. */
+  'go-first': { readonly cluster: ClusterName; readonly request: ProcedureRequest };
   recover: { readonly cluster: ClusterName };
   /** A next step that an older Lockstep version stored as text. */
   'way-text': { readonly text: string };

@@ -5,7 +5,7 @@ import { getPackaging } from '../../domain/observation/packaging.ts';
 import type { Plan } from '../../domain/plan/plan.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { formatFindingTitle } from '../../advice/finding-advice.ts';
-import { getMaintenanceRound } from '../../planner/maintenance-round.ts';
+import { getMaintenanceRound, type IdleRequest } from '../../planner/maintenance-round.ts';
 import {
   type ClusterHistory,
   findRolloutObstacle,
@@ -22,6 +22,7 @@ import type { RunContext } from '../run-context.ts';
 
 /** An upgrade that is older than this many runs is dated by the change of revision instead. */
 const MAX_RUNS = 50;
+const MAX_REFUSALS = 50;
 
 export async function loadClusterHistory(store: Store, cluster: ClusterName): Promise<ClusterHistory> {
   const [change] = await store.listTimeline({ cluster, kind: 'revision-changed', limit: 1 });
@@ -39,19 +40,24 @@ export async function loadRolloutEvidence(
   return {
     ...(await loadClusterHistory(store, observation.cluster)),
     diagnosis: applyAcceptances(observation, diagnosis, releases),
-    members: observation.members,
+    idleRequests: await loadIdleRequests(store, observation.cluster),
     problems: observation.known?.problems ?? [],
     formatTitle: (finding) => formatFindingTitle(finding, getPackaging(diagnosis)),
   };
 }
 
-export async function loadRolloutChange(
-  { store, clock }: Pick<RunnerDeps, 'store' | 'clock'>,
-  plan: Plan,
-): Promise<RolloutChange> {
+async function loadIdleRequests(store: Store, cluster: ClusterName): Promise<readonly IdleRequest[]> {
+  const refusals = await store.listTimeline({ cluster, kind: 'plan-refused', limit: MAX_REFUSALS });
+  return refusals.flatMap(({ says: [event] = [], happenedAt }) => {
+    if (event?.code !== 'plan-refused' || event.strategy === undefined) return [];
+    return event.reasons.includes('nothing-to-do') ? [{ type: event.strategy, at: happenedAt }] : [];
+  });
+}
+
+export async function loadRolloutChange(store: Store, plan: Plan, requestedAt: number): Promise<RolloutChange> {
   if (plan.upgrade !== undefined) return { kind: 'upgrade', upgrade: plan.upgrade };
   const ownRuns = await store.listRuns({ cluster: plan.cluster, states: ['succeeded'], limit: MAX_RUNS });
-  return { kind: 'maintenance', round: getMaintenanceRound(plan, ownRuns, clock.nowMs()) };
+  return { kind: 'maintenance', round: getMaintenanceRound(plan, ownRuns, requestedAt) };
 }
 
 /** Returns the cluster that this run must follow, if there is one. */
@@ -75,7 +81,7 @@ export async function checkRollout(context: RunContext, run: Run): Promise<Rollo
   const cluster = deps.findCluster(after);
   if (cluster === undefined) return { event: { ...held, obstacle: { of: 'unconfigured' } }, isExpected: false };
   const evidence = await loadRolloutEvidence(deps, await reprobeCluster({ ...context, cluster }));
-  const rollout = { ...run.plan, change: await loadRolloutChange(deps, run.plan) };
+  const rollout = { ...run.plan, change: await loadRolloutChange(deps.store, run.plan, run.createdAt) };
   const obstacle = findRolloutObstacle(rollout, evidence);
   if (obstacle === null) return null;
   return { event: { ...held, obstacle }, isExpected: isExpected(obstacle, rollout, evidence) };

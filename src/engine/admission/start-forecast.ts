@@ -6,7 +6,7 @@ import type { ClusterName } from '../../domain/common/ids.ts';
 import type { RunEvent } from '../../domain/timeline/event-payloads.ts';
 import { findStartBlock, isRunInProgress, type Run } from '../../domain/run/run.ts';
 import { DAY_MS, MINUTE_MS } from '../../domain/time/units.ts';
-import { isLasting, needsRunOnFirstCluster } from '../../planner/rollout.ts';
+import { getStepAfterObstacle, isLasting, needsRunOnFirstCluster } from '../../planner/rollout.ts';
 import type { Store } from '../../ports/store.ts';
 import { reprobeForPlan } from '../reprobe.ts';
 import type { RunContext } from '../run-context.ts';
@@ -20,7 +20,7 @@ const CHECK_INTERVAL_MS = 15 * MINUTE_MS;
 const CONFIRMATION_SHARE = 1 / 4;
 /** A new run or incident is among this many of a cluster's newest. */
 const NEWEST = 3;
-const CHANGE_KINDS = ['finding-cleared', 'finding-appeared', 'revision-changed'] as const;
+const CHANGE_KINDS = ['finding-cleared', 'finding-appeared', 'revision-changed', 'plan-refused'] as const;
 
 type Forecast =
   | { readonly kind: 'possible' }
@@ -118,7 +118,7 @@ async function reportBlocked(
   const explanation: readonly RunEvent[] = [
     { code: 'start-blocked', at: run.plan.startsAt ?? 0, isLasting: forecast.isLasting, notifies },
     why,
-    { code: 'look', cluster: why.code === 'rollout-held' ? why.after : run.cluster },
+    getStepAfterObstacle(why, run.cluster),
   ];
   if (!isNews && JSON.stringify(run.explanation?.[1]) === JSON.stringify(why)) return;
   const entries = isNews ? [journal.entry('note', explanation)] : [];

@@ -2,6 +2,7 @@
  * Applies a run's outcome: cleans up on the members, then commits the run's new state with the reason, any unreverted
  * changes and the command that the operator should run next.
  */
+import { getStepAfterObstacle } from '../../planner/rollout.ts';
 import { assertNever } from '../../domain/common/assert-never.ts';
 import type { RunEvent } from '../../domain/timeline/event-payloads.ts';
 import { hasSentChange } from '../../domain/run/admission.ts';
@@ -139,7 +140,7 @@ export async function endAsStale(
     ...why,
     ...(hasStarted && !isCopy ? await releaseMembers(context, run) : []),
     { code: hasStarted || isCopy ? 'no-change-recorded' : 'nothing-changed' },
-    offersNoPlan ? { code: 'look', cluster: held?.after ?? run.cluster } : buildReplanAdvice(run),
+    offersNoPlan ? getStepAfterObstacle(held, run.cluster) : buildReplanAdvice(run),
   ];
   const entries = [journal.entry('run-stale', [{ code: 'stands', run: run.id, as: 'stale' }, ...explanation])];
   return (await journal.transition({ from: [run.state], to: 'stale', explanation, entries })).run;

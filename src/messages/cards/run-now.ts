@@ -2,11 +2,11 @@
 import { assertNever } from '../../domain/common/assert-never.ts';
 import { lxdCommand, type RichText, richText } from '../../domain/common/rich-text.ts';
 import { getPackaging, type Packaging } from '../../domain/observation/packaging.ts';
+import { formatRequestCommand } from '../../domain/plan/operations/requests.ts';
 import { formatNextCommand } from '../../domain/remediation/next-command.ts';
 import { canPlanAgain, canRetry, findApprovalRequest } from '../../domain/run/admission.ts';
 import { findStartBlock, isReplanRefused, listOpenSteps, type Run } from '../../domain/run/run.ts';
 import type { RunEvent } from '../../domain/timeline/event-payloads.ts';
-import { needsRunOnFirstCluster } from '../../planner/rollout.ts';
 import { listTruncated, lowercaseFirst } from '../../text/grammar.ts';
 import { abortLabel, approveLabel, cancelLabel, planAgainLabel, resumeLabel, retryLabel } from '../answers/buttons.ts';
 import { formatPartialUpgradeAdvice } from '../runs/partial-upgrade.ts';
@@ -118,11 +118,9 @@ function findRemedy(events: readonly RunEvent[], pkg: Packaging): StepRemedy | u
 
 function adviseNewPlan(run: Run, events: readonly RunEvent[]): RichText {
   const command = buildReplanCommand(run, run.plan.startsAt === undefined ? null : '<time>');
-  const held = findEvent(events, 'rollout-held');
-  if (held !== undefined && needsRunOnFirstCluster(held.obstacle)) {
-    const first = held.obstacle.of === 'reboot-due' ? `reboot ${held.after} --needed` : `${run.strategy} ${held.after}`;
-    return richText`run ${lxdCommand(first)}, then ${lxdCommand(command)}.`;
-  }
+  const first = findEvent(events, 'go-first');
+  if (first !== undefined)
+    return richText`run ${lxdCommand(formatRequestCommand(first.cluster, first.request))}, then ${lxdCommand(command)}.`;
   if (isReplanRefused(run)) {
     const cluster = findEvent(events, 'look')?.cluster ?? run.cluster;
     return cluster === run.cluster ? `${CHECK_STATUS}.` : richText`run ${lxdCommand(`status ${cluster}`)}.`;

@@ -274,6 +274,7 @@ const NEXT_STEP_MESSAGES: { readonly [C in RemediationCode]: (payload: RunEvent<
     richText`${lxdCommand(`abort ${run}`)}, then ${lxdCommand(`status ${cluster}`)}`,
   explain: ({ cluster }) => lxdCommand(`explain ${cluster}`),
   look: ({ cluster }) => lxdCommand(`status ${cluster}`),
+  'go-first': ({ cluster, request }) => lxdCommand(formatRequestCommand(cluster, request)),
   recover: ({ cluster }) => lxdCommand(`recover ${cluster}`),
   'way-text': ({ text }) => text,
 };

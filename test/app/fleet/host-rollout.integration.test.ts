@@ -1,6 +1,7 @@
 /** A reboot that is scheduled for prod, which follows staging. */
 import { expect, test } from 'vitest';
 import { DAY_MS } from '../../../src/domain/time/units.ts';
+import { REBOOT_REQUIRED_FILE } from '../../../src/simulator/model/reboot.ts';
 import { setInstanceState } from '../../simulator/model-services.ts';
 import { injectFault, repairHost } from '../../tools/explorer/hosts.ts';
 import { listCalls, saying, startTeam } from './team.ts';
@@ -8,6 +9,7 @@ import { listCalls, saying, startTeam } from './team.ts';
 const TO_REQUESTER = { mentions: ['slack:U1'] };
 
 const start = () => startTeam('staging', { name: 'prod', upgradeAfter: 'staging' });
+const requireReboot = (site, name: string) => site.world.disk(site.member(name)).write(REBOOT_REQUIRED_FILE, '');
 const findLastRun = async (team, cluster: string) => (await team.store.listRuns({ cluster, limit: 1 }))[0];
 
 /** Ada requests the run, and Ben approves it. Returns the text of the approval card. */
@@ -53,10 +55,31 @@ test('without a reboot of staging, the card, the forecast and the start agree, a
   expect(await request(team, 'reboot prod m1 --at "in 20m"')).toMatch(reason);
   expect(listCalls(await team.watch(22))).toMatchObject([saying(reason, TO_REQUESTER), saying(reason, TO_REQUESTER)]);
   expect(team.messages.find(({ thread }) => thread === null).text).toMatch(
-    /Now: Run .*reboot staging, then .*reboot prod m1 --at <time>/,
+    /Now: Run .*reboot staging --needed, then .*reboot prod m1 --at <time>/,
   );
-  await reboot(team, 'staging');
+  expect(team.messages.at(-1).text).toMatch(/Next: .*reboot staging --needed$/);
+  await team.type('Ada', 'reboot staging --needed');
+  expect(await findLastRun(team, 'staging')).toBeUndefined();
   expect(await rebootProdSoon(team)).toMatchObject({ state: 'succeeded' });
+});
+
+test('that staging had nothing to do counts only for a request within a day', async () => {
+  const team = await start();
+  await team.type('Ada', 'reboot staging --needed');
+  team.skip(2 * DAY_MS);
+  expect(await rebootProdSoon(team)).toMatchObject({ state: 'stale', obstacle: { of: 'no-run' } });
+});
+
+test('a run that rebooted nothing releases prod until staging needs a reboot', async () => {
+  const team = await start();
+  await request(team, 'reboot staging --needed --at "in 2m"');
+  await team.watch(5);
+  expect(await rebootProdSoon(team, 'm1')).toMatchObject({ state: 'succeeded' });
+  requireReboot(team.sites.staging, 'm3');
+  expect(await rebootProdSoon(team, 'm2')).toMatchObject({ state: 'stale', obstacle: { of: 'reboot-due' } });
+  await reboot(team, 'staging', '--needed');
+  requireReboot(team.sites.staging, 'm1');
+  expect(await rebootProdSoon(team, 'm2')).toMatchObject({ state: 'succeeded' });
 });
 
 test.for([
@@ -118,6 +141,7 @@ test('prod is not rebooted if a host of staging has not come back', async () => 
   await team.watch(45);
   expect(await findLastRun(team, 'staging')).toMatchObject({ state: 'paused' });
   expect(await findLastRun(team, 'prod')).toMatchObject({ state: 'stale', startedAt: null });
+  expect((await findLastRun(team, 'prod')).explanation[0].obstacle).toMatchObject({ of: 'incident-since' });
 });
 
 test('an incident since the reboot holds prod despite another reboot, unless the card warned of it', async () => {
