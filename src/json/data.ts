@@ -12,6 +12,8 @@ import { STRATEGIES } from '../domain/common/strategy-names.ts';
 import { PROBLEM_CODES } from '../domain/common/problem.ts';
 import { FINDING_KINDS } from '../domain/finding/finding-kinds.ts';
 import { INCIDENT_ORIGINS, INCIDENT_SEVERITIES, INCIDENT_STATES } from '../domain/incident/incident.ts';
+import { LEFT_OUT_REASONS } from '../domain/plan/operations/host-updates.ts';
+import { REBOOT_FORECASTS } from '../domain/plan/planned-instances.ts';
 import { RUN_STATES, STEP_STATES } from '../domain/run/run.ts';
 import { TIMELINE_KINDS } from '../domain/timeline/timeline.ts';
 import { MEMBER_STATES } from '../domain/cluster/member-state.ts';
@@ -161,6 +163,17 @@ const check = z.strictObject({
   reasons: z.array(text).min(1),
 });
 
+const EVACUATION_FATES = [
+  'live-migrated',
+  'migrated',
+  'stopped',
+  'left-running',
+  'deleted',
+  'moved',
+  'unaffected',
+  'unknown',
+] as const;
+
 const okToStop = z.strictObject({
   kind: z.literal('ok-to-stop'),
   cluster: text,
@@ -218,22 +231,80 @@ const okToStop = z.strictObject({
       z.strictObject({
         project: text,
         name: text,
-        fate: z.enum([
-          'live-migrated',
-          'migrated',
-          'stopped',
-          'left-running',
-          'deleted',
-          'moved',
-          'unaffected',
-          'unknown',
-        ]),
+        fate: z.enum(EVACUATION_FATES),
         text,
       }),
     )
     .nullable()
     .describe('What an evacuation would do to each instance. Also null with --restart.'),
   needsReboot: z.boolean().nullable().describe('Whether a reboot is due.'),
+});
+
+const rebootForecast = z
+  .enum(REBOOT_FORECASTS)
+  .meta({ id: 'RebootForecast', description: 'Except with always, the host reboots only if that is due at its turn.' });
+
+const fates = z
+  .array(
+    z.strictObject({
+      project: text,
+      name: text,
+      member: text.describe('Where the instance was at the request.'),
+      fate: z.enum([...EVACUATION_FATES, 'started']),
+      reboot: rebootForecast.nullable().describe('Null for evacuate and restore.'),
+    }),
+  )
+  .nullable()
+  .meta({
+    id: 'Fates',
+    description: 'What is planned for each instance. Null except for evacuate, restore, reboot and update-hosts.',
+  });
+
+const plannedHost = { member: text, reboot: rebootForecast };
+const HOSTS_NOTE = 'Present only for reboot and update-hosts, in the order of the run.';
+
+const hostUpdates = z
+  .array(
+    z.strictObject({
+      member: text,
+      packages: z.array(
+        z.strictObject({
+          name: text,
+          from: text.nullable().describe('The installed version. Null for a new dependency.'),
+          version: text,
+          sha256: z.string().regex(/^[0-9a-f]{64}$/),
+          security: z.boolean(),
+        }),
+      ),
+      leftOut: z.array(z.strictObject({ name: text, security: z.boolean(), reason: z.enum(LEFT_OUT_REASONS) })),
+      hasSecuritySource: z
+        .boolean()
+        .describe('If false, apt has no security suite, so security updates may be missing.'),
+    }),
+  )
+  .meta({ id: 'HostUpdates', description: 'The packages that the approval of update-hosts covers.' });
+
+const nameListFields = { count, names: names.describe('Has fewer than count if the list is long.') };
+const nameList = z.strictObject(nameListFields).meta({ id: 'NameList' });
+
+const hostResult = z.strictObject({
+  reboot: z
+    .enum(['done', 'not-due', 'not-decidable'])
+    .nullable()
+    .describe('Null until the host has rebooted, or its reboot was skipped. not-decidable: it may have been due.'),
+  installation: z
+    .strictObject({
+      installed: count,
+      present: nameList.describe('Approved packages that already had their version or a later one.'),
+      skipped: nameList.describe('Approved packages that apt has held or kept back since.'),
+      kept: nameList.describe("The packages' versions of the changed configuration files that were kept."),
+    })
+    .nullable()
+    .describe('Null unless the host has reported a finished installation.'),
+  pending: z
+    .strictObject({ ...nameListFields, security: count })
+    .nullable()
+    .describe('The updates that are pending after the run. Null if they were not counted.'),
 });
 
 const plan = z.strictObject({
@@ -261,6 +332,9 @@ const plan = z.strictObject({
     )
     .nullable()
     .describe('The instances that LXD will start when it becomes ready.'),
+  fates,
+  hosts: z.array(z.strictObject(plannedHost)).optional().describe(HOSTS_NOTE),
+  updates: hostUpdates.optional(),
 });
 
 const refusal = z.strictObject({
@@ -284,7 +358,13 @@ const run = z.strictObject({
   kind: z.literal('run'),
   ...runFields,
   startsAt: timestamp.nullable().describe('Null if the run starts on approval.'),
-  steps: z.array(z.strictObject({ id: text, member: text, state: z.enum(STEP_STATES) })).min(1),
+  steps: z.array(z.strictObject({ id: text, member: text, state: z.enum([...STEP_STATES, 'skipped']) })).min(1),
+  fates,
+  hosts: z
+    .array(z.strictObject({ ...plannedHost, result: hostResult }))
+    .optional()
+    .describe(HOSTS_NOTE),
+  updates: hostUpdates.optional().describe('Present only for runs RUN.'),
   instances: z
     .strictObject({
       differing: z.array(

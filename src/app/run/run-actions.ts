@@ -2,6 +2,7 @@
 import type { Action, InputPrompt } from '../../chat/message.ts';
 import { buildReplanCommand } from '../../messages/cards/values.ts';
 import { requiresBreakGlass } from '../../domain/plan/plan.ts';
+import { listPlannedInstances } from '../../domain/plan/planned-instances.ts';
 import { canPlanAgain, canRetry, findApprovalRequest } from '../../domain/run/admission.ts';
 import {
   isScheduled,
@@ -49,10 +50,13 @@ export function buildRunActions(key: string, run: Run): readonly Action[] {
 }
 
 /** Returns the read-only buttons of a run's card, which open its details, its timeline or the cluster status. */
-function infoButtons({ id, cluster, state }: Run): readonly CommandButton[] {
-  if (state === 'approved' || state === 'running') return [];
-  if (state === 'succeeded' || state === 'rolled-back') return [{ label: 'Timeline', line: `timeline ${id}` }];
+function infoButtons({ id, cluster, state, plan }: Run): readonly CommandButton[] {
   const details = { label: 'Details', line: `runs ${id}` };
+  // The owners of instances look them up there, also while all goes well.
+  const forOwners = listPlannedInstances(plan) === null ? [] : [details];
+  if (state === 'approved' || state === 'running') return forOwners;
+  if (state === 'succeeded' || state === 'rolled-back')
+    return [{ label: 'Timeline', line: `timeline ${id}` }, ...forOwners];
   return isEnded(state) && state !== 'expired'
     ? [{ label: 'Check status', line: `status ${cluster}` }, details]
     : [details];

@@ -13,6 +13,7 @@ import {
   type Plan,
   readProcedure,
 } from '../../domain/plan/plan.ts';
+import { listPlannedInstances } from '../../domain/plan/planned-instances.ts';
 import { splitCodeHash, type CompiledStep, type PlanStep } from '../../domain/plan/step.ts';
 import type { InvalidatedApproval } from '../../domain/policy/approval-validity.ts';
 import type { ApprovalRecord } from '../../domain/run/run.ts';
@@ -33,7 +34,7 @@ import { formatStrategySummary } from '../../messages/cards/values.ts';
 import { isoTime, formatMinutes, formatWindowTime, clockTime } from '../../text/time.ts';
 import { listAll, toSentence, truncateTitle } from '../../text/grammar.ts';
 import { formatMissingLinkNote } from '../../messages/people.ts';
-import { formatPlan } from '../../messages/plans/index.ts';
+import { formatPlan, type PlanText } from '../../messages/plans/index.ts';
 import { formatCommandNote, formatStageTitle } from '../../messages/plans/stages.ts';
 import { formatTakeover } from '../../messages/plans/take-over.ts';
 import {
@@ -53,6 +54,7 @@ import {
   type Part,
 } from '../build.ts';
 import type { Action, Block, Message, Tone } from '../message.ts';
+import { plannedHostsData, updatesData } from './host-data.ts';
 import { formatRequestCommand } from '../../domain/plan/operations/requests.ts';
 import type { RolloutCardContext, UpgradeCardContext } from '../../procedures/procedure.ts';
 import { getPackaging } from '../../domain/observation/packaging.ts';
@@ -115,6 +117,9 @@ export function planData(view: PlanView): PlanData {
       effect: effects.get(`${id}@${member}`) ?? 'once',
     })),
     starts: view.plan.starts,
+    fates: listPlannedInstances(view.plan),
+    ...plannedHostsData(view.plan),
+    ...updatesData(view.plan),
   };
 }
 
@@ -172,7 +177,7 @@ export function planDetailMessage(view: PlanView, listSql: ListStepSql): Message
       ...(irreversible.length === 0 ? [] : [[PLAN_CARD.irreversible(), irreversible.join(' ')] as const]),
       [PLAN_CARD.rollback(), planText.rollback],
     ]),
-    ...planText.warnings.map((warning) => text(`! ${warning}`)),
+    ...warningBlocks(planText),
     stagesTable(plan),
     ...statementBlocks(plan),
     ...(hasScripts(view) ? foldedScriptBlocks(view) : commandBlocks(view, listSql)),
@@ -181,6 +186,21 @@ export function planDetailMessage(view: PlanView, listSql: ListStepSql): Message
     note(PLAN_CARD.digest(view.digest.slice(0, 12))),
   ];
   return message(title, 'neutral', blocks, actions);
+}
+
+/** Builds the part of a plan's Details that stays after the approval: the instances, and the packages of a host update. */
+export function approvedPlanBlocks(plan: Plan): readonly Block[] {
+  if (listPlannedInstances(plan) === null) return [];
+  const planText = formatPlan(plan);
+  return [
+    text(strong(PLAN_CARD.asPlanned())),
+    summaryBlock([...summarizePlan(plan).slice(0, 1), [PLAN_CARD.instances(), planText.instances]]),
+    ...warningBlocks(planText),
+  ];
+}
+
+function warningBlocks({ warnings }: PlanText): readonly Block[] {
+  return warnings.map((warning) => text(`! ${warning}`));
 }
 
 /**

@@ -7,6 +7,7 @@ import { isHostMaintenance } from '../../domain/common/operation-names.ts';
 import { capitalizeRichText } from '../../domain/common/rich-text.ts';
 import type { RunData, RunsData } from '../../json/data.ts';
 import { requiresBreakGlass, readProcedure } from '../../domain/plan/plan.ts';
+import { listPlannedInstances } from '../../domain/plan/planned-instances.ts';
 import { formatApproveCommand } from '../../messages/cards/plan.ts';
 import { canRetry, findApprovalRequest } from '../../domain/run/admission.ts';
 import { listHostProgress } from '../../domain/run/host-progress.ts';
@@ -59,7 +60,8 @@ import {
 } from '../build.ts';
 import type { Action, Block, Message, Tone } from '../message.ts';
 import { backupBlocks, listBackups } from './backups.ts';
-import { approvalCardBlocks, commandBlocks, type ListStepSql, type PlanView } from './plan.ts';
+import { hostResultsData, updatesData } from './host-data.ts';
+import { approvalCardBlocks, approvedPlanBlocks, commandBlocks, type ListStepSql, type PlanView } from './plan.ts';
 import { nowBlock } from './remediation.ts';
 import { cardExplanationBlocks, fullExplanationBlocks } from './run-explanation.ts';
 import { formatExcludedFollowUp } from '../../procedures/shared/effect-messages.ts';
@@ -77,7 +79,13 @@ export function runData(run: Run): RunData {
     strategy: run.strategy,
     state: run.state,
     startsAt: run.plan.startsAt === undefined ? null : isoTime(run.plan.startsAt),
-    steps: run.steps.map(({ id, member, state }) => ({ id, member, state })),
+    steps: run.steps.map((step) => ({
+      id: step.id,
+      member: step.member,
+      state: isSkipped(step) ? 'skipped' : step.state,
+    })),
+    fates: listPlannedInstances(run.plan),
+    ...hostResultsData(run),
     instances: found ? { differing: found.differing, stopped: found.stopped, unread: found.unread } : null,
     ...(run.strategy === 'upgrade' && { upgrade: { downtimeMs: measuredDowntime(run), waitMs: measuredWait(run) } }),
   };
@@ -86,6 +94,7 @@ export function runData(run: Run): RunData {
 export function runDetailData(run: Run, prunedAt: number | null = null): RunData {
   return {
     ...runData(run),
+    ...updatesData(run.plan),
     backups: listBackups(run, prunedAt),
     outputs: run.steps.map(({ id, member, output }) => ({ id, member, text: output })),
   };
@@ -260,6 +269,7 @@ export function runDetailMessage(run: Run, now: number, prunedAt: number | null 
     ]),
     ...backupBlocks(listBackups(run, prunedAt), now, pkg),
     ...notes,
+    ...approvedPlanBlocks(run.plan),
     ...outputs,
     nextCommand(...commandsAfterRun(run)),
   ]);

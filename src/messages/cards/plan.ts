@@ -99,6 +99,7 @@ export const PLAN_CARD = {
     richText`To repair by hand, reject this plan and follow ${lxdCommand(`explain ${cluster}`)}.`,
   starts: () => 'Starts',
   downtime: () => 'Downtime',
+  asPlanned: () => 'The plan, as of the request:',
   instances: () => 'Instances',
   irreversible: () => 'Irreversible',
   rollback: () => 'Rollback',

@@ -1,0 +1,47 @@
+/** The JSON data on the hosts of a reboot or a host update: what is planned for each, and what has happened. */
+import type { MemberName } from '../../domain/common/ids.ts';
+import type { Plan } from '../../domain/plan/plan.ts';
+import { type RebootForecast, toRebootForecast } from '../../domain/plan/planned-instances.ts';
+import { readHostResult } from '../../domain/run/host-results.ts';
+import type { Run } from '../../domain/run/run.ts';
+import type { PlanData, RunData } from '../../json/data.ts';
+
+interface PlannedHost {
+  readonly member: MemberName;
+  readonly reboot: RebootForecast;
+}
+
+function describeHosts({ operation }: Plan): readonly PlannedHost[] | undefined {
+  if (operation === undefined || !('hosts' in operation.details)) return undefined;
+  return operation.details.hosts.map(({ member, expected }) => ({ member, reboot: toRebootForecast(expected) }));
+}
+
+export function plannedHostsData(plan: Plan): Pick<PlanData, 'hosts'> {
+  const hosts = describeHosts(plan);
+  return hosts === undefined ? {} : { hosts };
+}
+
+export function hostResultsData({ plan, steps }: Run): Pick<RunData, 'hosts'> {
+  const hosts = describeHosts(plan)?.map((host) => {
+    const { reboot, installation, pending } = readHostResult(steps, host.member);
+    return { ...host, result: { reboot, installation, pending } };
+  });
+  return hosts === undefined ? {} : { hosts };
+}
+
+export function updatesData({ operation }: Plan): Pick<PlanData, 'updates'> {
+  if (operation === undefined || !('updates' in operation.details)) return {};
+  const updates = operation.details.updates.map(({ member, packages, leftOut, hasSecuritySource }) => ({
+    member,
+    packages: packages.map(({ name, from, version, sha256, isSecurity }) => ({
+      name,
+      from,
+      version,
+      sha256,
+      security: isSecurity,
+    })),
+    leftOut: leftOut.map(({ name, isSecurity, reason }) => ({ name, security: isSecurity, reason })),
+    hasSecuritySource,
+  }));
+  return { updates };
+}
