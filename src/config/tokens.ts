@@ -2,6 +2,7 @@
  * Reads the credentials of the chat platforms. Checks that each platform is configured either completely or not at all,
  * and that every configured channel has a token.
  */
+import type { ExtraEventName } from '../domain/common/extra-events.ts';
 import type { Hint } from '../text/hint.ts';
 import type { ClusterOutline } from './cluster-outline.ts';
 import { CLUSTER_CONFIG_ERRORS } from './messages/clusters.ts';
@@ -9,6 +10,7 @@ import { ENVIRONMENT_ERRORS } from './messages/environment.ts';
 import type { ConfigProblem } from './problem.ts';
 import {
   parseDiscordToken,
+  parseExtraEvents,
   parseHeartbeatUrl,
   parseListenHost,
   parsePort,
@@ -37,12 +39,20 @@ export interface Tokens {
   readonly slack: { readonly botToken: string; readonly receive: SlackReceiveMode } | null;
   readonly discord: { readonly token: string; readonly guildId: string | null } | null;
   readonly webhookUrl: string | null;
+  readonly webhookExtraEvents: readonly ExtraEventName[];
   readonly heartbeatUrl: string | null;
   /** All secret values. They must be registered for log redaction before anything else runs. */
   readonly secrets: readonly string[];
 }
 
-export const NO_TOKENS: Tokens = { slack: null, discord: null, webhookUrl: null, heartbeatUrl: null, secrets: [] };
+export const NO_TOKENS: Tokens = {
+  slack: null,
+  discord: null,
+  webhookUrl: null,
+  webhookExtraEvents: [],
+  heartbeatUrl: null,
+  secrets: [],
+};
 
 export function hasChat(tokens: Pick<Tokens, (typeof CHATS)[number]>): boolean {
   return CHATS.some((chat) => tokens[chat] !== null);
@@ -61,6 +71,7 @@ export function readTokens(
   const token = parseVariable(variables, 'DISCORD_BOT_TOKEN', parseDiscordToken, problems);
   const guildId = parseVariable(variables, 'DISCORD_GUILD_ID', parseSnowflake, problems);
   const webhookUrl = parseVariable(variables, 'LOCKSTEP_WEBHOOK_URL', parseWebhookUrl, problems);
+  const extraEvents = parseVariable(variables, 'LOCKSTEP_WEBHOOK_EXTRA_EVENTS', parseExtraEvents, problems);
   const heartbeatUrl = parseVariable(variables, 'LOCKSTEP_HEARTBEAT_URL', parseHeartbeatUrl, problems);
   checkSlack(variables, problems);
   for (const cluster of clusters) problems.push(...findChannelsWithoutToken(cluster, variables));
@@ -71,6 +82,7 @@ export function readTokens(
     slack: botToken === null || receive === null ? null : { botToken, receive },
     discord: token === null ? null : { token, guildId },
     webhookUrl,
+    webhookExtraEvents: extraEvents ?? [],
     heartbeatUrl,
     secrets: [botToken, appToken, signingSecret, token, webhookUrl, heartbeatUrl].filter((secret) => secret !== null),
   };

@@ -3,6 +3,7 @@
  * include the value of a token.
  */
 import { isIP } from 'node:net';
+import { EXTRA_EVENTS, type ExtraEventName, isExtraEvent } from '../domain/common/extra-events.ts';
 import { err, ok, type Result } from '../domain/common/result.ts';
 import type { Hint } from '../text/hint.ts';
 import { findClosestName } from './did-you-mean.ts';
@@ -27,6 +28,7 @@ export const VARIABLES = [
   'LOCKSTEP_METRICS_PORT',
   'LOCKSTEP_METRICS_HOST',
   'LOCKSTEP_WEBHOOK_URL',
+  'LOCKSTEP_WEBHOOK_EXTRA_EVENTS',
   'LOCKSTEP_HEARTBEAT_URL',
 ] as const;
 export type VariableName = (typeof VARIABLES)[number];
@@ -162,6 +164,16 @@ export function parseWebhookUrl(value: string): Result<string, Hint> {
   return isHttpUrl(value)
     ? ok(value)
     : err(ENVIRONMENT_ERRORS.receiverUrl(findInvisibleChar(value), 'https://ntfy.example.com/TOPIC'));
+}
+
+export function parseExtraEvents(value: string): Result<readonly ExtraEventName[], Hint> {
+  const names = value.split(',').map((name) => name.trim());
+  const unknown = names.find((name) => !isExtraEvent(name));
+  if (unknown === undefined) return ok(names.filter(isExtraEvent));
+  return err({
+    text: `${quoteForError(unknown)} is not an extra event of the webhook.`,
+    next: `Use one or more of these, separated by commas: ${EXTRA_EVENTS.join(', ')}.`,
+  });
 }
 
 export function parseHeartbeatUrl(value: string): Result<string, Hint> {

@@ -3,13 +3,15 @@
  * committed with the change that it reports, and a cursor in the `meta` table marks what has been handled.
  */
 import type { InstanceImpact } from '../domain/cluster/impact.ts';
+import { isExtraEvent } from '../domain/common/extra-events.ts';
 import { findImpact } from '../domain/incident/incident-impact.ts';
+import { listPlannedInstances } from '../domain/plan/planned-instances.ts';
 import { computeBackoffMs } from '../domain/time/backoff.ts';
 import { DAY_MS } from '../domain/time/units.ts';
 import { isByLockstep, type TimelineEntry, type TimelineKind } from '../domain/timeline/timeline.ts';
 import { formatWebhookText } from '../messages/webhook.ts';
 import { META_KEYS } from '../ports/meta-keys.ts';
-import type { Webhook, WebhookEvent, WebhookEventName } from '../ports/webhook.ts';
+import type { AnnouncedPlan, Webhook, WebhookEvent, WebhookEventName } from '../ports/webhook.ts';
 import type { NextAttempt, OutboxDeps } from './deliver.ts';
 import { isEnded, RUN_STATES, type RunState, type Run } from '../domain/run/run.ts';
 import { isIncidentEvent } from '../messages/incidents/lifecycle.ts';
@@ -26,6 +28,7 @@ const EVENTS: Readonly<Partial<Record<TimelineKind, WebhookEventName>>> = {
   'incident-reopened': 'incident.reopened',
   'incident-worsened': 'incident.updated',
   'incident-resolved': 'incident.resolved',
+  'run-started': 'run.started',
   'run-paused': 'run.paused',
   rejected: 'run.ended',
   expired: 'run.ended',
@@ -40,12 +43,17 @@ function findEventName(entry: TimelineEntry): WebhookEventName | null {
   // The end of a shared outage changes no cluster's incident, and a relapse repeats a change that has its own event.
   if (payload?.code === 'reachable' || payload?.code === 'relapse') return null;
   if (payload?.code === 'reminder') return 'incident.updated';
+  if (payload?.code === 'scheduled') return 'run.scheduled';
   if (payload?.code === 'start-blocked') return 'warning';
   if (payload?.code === 'watch-changed' || payload?.code === 'start-possible') return 'notice';
   if (entry.says?.some((one) => 'mentions' in one) === true)
     return entry.run === null ? 'incident.updated' : 'run.paused';
   if (payload?.code === 'warning' || payload?.code === 'offer') return payload.isInformational ? 'notice' : 'warning';
   return EVENTS[entry.kind] ?? null;
+}
+
+function announcePlan({ strategy, plan }: Run): AnnouncedPlan {
+  return { strategy, startsAt: plan.startsAt ?? null, fates: listPlannedInstances(plan) };
 }
 
 /** A run that has succeeded can be rolled back before its event is delivered. */
@@ -129,6 +137,7 @@ export function createWebhookDeliverer(
       run: entry.run,
       outcome: event === 'run.ended' ? findOutcome(entry, run) : null,
       finding: entry.finding ?? null,
+      plan: run !== null && isExtraEvent(event) ? announcePlan(run) : undefined,
       text: formatWebhookText(entry, incident, run ?? undefined, impact),
     };
   }
@@ -142,6 +151,7 @@ export function createWebhookDeliverer(
       if (stopping.aborted) return null;
       const name = findEventName(entry);
       if (name === null) continue;
+      if (isExtraEvent(name) && !webhook.extraEvents.includes(name)) continue;
       const event = await toEvent(entry, name);
       if (event === null) {
         log.warn('webhook event is outdated, dropping it', { entry: entry.sequence, event: name });

@@ -224,6 +224,8 @@ export interface Store {
     readonly record: ApprovalRecord;
     readonly required: number;
     readonly entries: readonly NewTimelineEntry[];
+    /** These follow `entries` if the run becomes `approved`. */
+    readonly entriesIfApproved?: readonly NewTimelineEntry[];
     /**
      * The hash of the clicked button's token, which is consumed in the same transaction once the run is decided. Until
      * then, further approvers can click the same button.

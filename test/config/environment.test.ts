@@ -83,6 +83,18 @@ describe('.env and environment variables', () => {
     ]);
   });
 
+  test('the webhook has no extra events by default, and an unknown one is refused', () => {
+    const setting = (value: string) => ({ dotEnv: `LOCKSTEP_WEBHOOK_EXTRA_EVENTS=${value}\n` });
+    expect(requireConfig({}).webhookExtraEvents).toEqual([]);
+    expect(requireConfig(setting('run.started, run.scheduled')).webhookExtraEvents).toEqual([
+      'run.started',
+      'run.scheduled',
+    ]);
+    expect(loadErrors(setting('run.started,run.ended'))).toEqual([
+      '1 LOCKSTEP_WEBHOOK_EXTRA_EVENTS: "run.ended" is not an extra event of the webhook.',
+    ]);
+  });
+
   test('an invalid token never appears in an error message', () => {
     const result = load({ dotEnv: 'SLACK_BOT_TOKEN=hunter2hunter2\nDISCORD_BOT_TOKEN=hunter2hunter2\n' });
     expect(result.ok).toBe(false);

@@ -86,6 +86,17 @@ test('quoted text cannot mention anyone', async () => {
   for (const active of ['<!', '@all', '\n', '\u001b']) expect(received[0].text).not.toContain(active);
 });
 
+test('only an extra event has the plan, so that the bodies of the others stay small', async () => {
+  const { received, url } = await setUp();
+  const fates = [{ project: 'shop', name: 'web1', member: 'm1', fate: 'stopped', reboot: 'always' }];
+  const event = { id: 'a', at: 0, cluster: 'prod', text: 'It happened.' };
+  await createWebhook(url).send({ ...event, event: 'run.ended' });
+  await createWebhook(url).send({ ...event, event: 'run.scheduled', plan: { strategy: 'reboot', startsAt: 0, fates } });
+  const plan = { strategy: 'reboot', startsAt: '1970-01-01T00:00:00.000Z', fates };
+  expect(received[1]).toEqual({ ...received[0], event: 'run.scheduled', ...plan });
+  expect(received[0]).not.toHaveProperty('fates');
+});
+
 test('doctor sends a test event, and says why it failed without showing the URL', async () => {
   const { received, server, url, time } = await setUp([200, 403]);
   const check = () => checkWebhook({ webhookUrl: url }, time.clock);

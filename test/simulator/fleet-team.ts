@@ -51,6 +51,7 @@ export async function openTeam(...specs) {
     nameOf: async (_address, id) => NAMES[id] ?? null,
   };
   const webhook = {
+    extraEvents: [],
     async send(event) {
       if (faults.webhook !== null) return { kind: 'retry', afterMs: 0, reason: faults.webhook };
       events.push(event);
@@ -89,6 +90,7 @@ export async function openTeam(...specs) {
   return Object.assign(fleet, {
     messages,
     events,
+    webhook,
     faults,
     type: (name: string, text: string, thread?: string) => send(name, { kind: 'line', text }, thread),
     press: (name: string, { id, actions }, label: string, text = null) =>

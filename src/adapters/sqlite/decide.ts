@@ -43,6 +43,7 @@ function applyDecision(connection: Connection, input: DecideInput, before: Run):
     setRunState(connection, before, { to: 'rejected', at: record.at, explanation: buildRejectionReason(record) });
   } else if (countApprovers(before, record.by) >= input.required) {
     setRunState(connection, before, { to: 'approved', at: record.at, explanation: before.explanation });
+    insertEntries(connection, input.entriesIfApproved ?? [], record.at);
   } else {
     bumpRunCards(connection, input.run);
     return { kind: 'recorded', run: requireRunRow(connection, input.run) };

@@ -1,8 +1,9 @@
 /** Posts events as JSON. It follows no redirect and reads no response body, so a receiver can only accept or refuse. */
 import { toVisibleLine } from '../../domain/common/escape-text.ts';
+import type { ExtraEventName } from '../../domain/common/extra-events.ts';
 import { truncate } from '../../domain/common/truncate.ts';
 import type { DeliveryResult } from '../../ports/chat.ts';
-import type { Webhook, WebhookEvent } from '../../ports/webhook.ts';
+import type { AnnouncedPlan, Webhook, WebhookEvent } from '../../ports/webhook.ts';
 import { canConnect, fetchResponseHead, type ResponseHead } from '../http/client.ts';
 import { describeRefusal, describeRequestError, parseReceiver, TIMEOUT_MS } from './receiver.ts';
 
@@ -10,10 +11,11 @@ const MAX_TEXT_LENGTH = 500;
 /** The receiver rejects this body, and would reject it again. */
 const REJECTED_BODY = [400, 413, 422];
 
-export function createWebhook(address: string): Webhook {
+export function createWebhook(address: string, extraEvents: readonly ExtraEventName[] = []): Webhook {
   const { url, headers: login } = parseReceiver(address);
   const headers = { 'content-type': 'application/json', ...login };
   return {
+    extraEvents,
     async send(event) {
       const signal = AbortSignal.timeout(TIMEOUT_MS);
       try {
@@ -38,6 +40,7 @@ function toBody({
   run = null,
   outcome = null,
   finding = null,
+  plan,
   text,
 }: WebhookEvent): string {
   const inert = truncate(toVisibleLine(text), MAX_TEXT_LENGTH).replaceAll(/[<@]/g, '$&\u200b');
@@ -52,7 +55,12 @@ function toBody({
     outcome,
     finding,
     text: inert,
+    ...(plan !== undefined && toPlanFields(plan)),
   });
+}
+
+function toPlanFields({ strategy, startsAt, fates }: AnnouncedPlan): object {
+  return { strategy, startsAt: startsAt === null ? null : new Date(startsAt).toISOString(), fates };
 }
 
 function toResult({ id }: WebhookEvent, { ok, status, headers }: ResponseHead): DeliveryResult {

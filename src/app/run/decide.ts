@@ -12,6 +12,8 @@ import {
   formatNeedsAnotherApproval,
   formatRunIdentity,
 } from '../../messages/answers/decisions.ts';
+import { buildOwnEntry, type NewTimelineEntry } from '../../domain/timeline/timeline.ts';
+import { formatOwnEvents } from '../../messages/runs/run.ts';
 import type { DecisionResult } from '../../ports/store.ts';
 import { confirmDecision, ensureConsoleCard } from '../routing/card-link.ts';
 import { type CommandContext, waitForRun } from '../context/command-context.ts';
@@ -60,10 +62,17 @@ export async function approve(ctx: CommandContext, run: Run, request: ApproveReq
     // The store counts every approval, including invalidated ones, so raise the required number to compensate.
     required: isBreakGlass ? 1 : cluster.approvals.required + lapsed.length,
     entries: [buildUserEntry(ctx, 'approval-given', { cluster: run.cluster, run: run.id }, event)],
+    entriesIfApproved: buildScheduleEntries(run, ctx.deps.clock.nowMs()),
     tokenHash: request.tokenHash,
     meta: buildApproverMeta(run, by, ctx.person),
   });
   await handleApprovalResult(ctx, cluster, decided, request);
+}
+
+function buildScheduleEntries({ id, cluster, plan }: Run, now: number): readonly NewTimelineEntry[] {
+  if (plan.startsAt === undefined) return [];
+  const says = [{ code: 'scheduled', run: id, at: plan.startsAt }] as const;
+  return [{ ...buildOwnEntry(cluster, 'note', now, formatOwnEvents(says)), run: id, says }];
 }
 
 async function handleApprovalResult(

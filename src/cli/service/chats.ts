@@ -25,7 +25,7 @@ export interface Endpoints {
 
 /** The credentials and proxy for connecting to the platforms. */
 export type ChatAccess = Pick<Config, 'slack' | 'discord'> &
-  Partial<Pick<Config, 'proxy' | 'webhookUrl' | 'heartbeatUrl'>>;
+  Partial<Pick<Config, 'proxy' | 'webhookUrl' | 'webhookExtraEvents' | 'heartbeatUrl'>>;
 
 export interface ChatsOptions {
   readonly access: ChatAccess;

@@ -109,7 +109,7 @@ export async function startService(options: ServiceOptions): Promise<Result<Serv
     clusters: config.clusters,
     agentSocket: config.agentSocket,
     chats: [...chats, consoles],
-    webhook: config.webhookUrl == null ? undefined : createWebhook(config.webhookUrl),
+    webhook: config.webhookUrl == null ? undefined : createWebhook(config.webhookUrl, config.webhookExtraEvents),
     minEditMs: 2_000,
     ...(observed === undefined ? {} : { metrics: observed.metrics }),
     async localChecks(store): Promise<readonly DoctorCheck[]> {

@@ -64,6 +64,8 @@ interface LifecycleEvents {
     readonly act: 'approve' | 'reject' | 'vouch';
     readonly reasons: readonly RefusalCode[];
   };
+  /** The run has all its approvals, and waits for its start at `at` (epoch ms). */
+  scheduled: { readonly run: RunId; readonly at: number };
   /** The run's scheduled start at `at` (epoch ms) is near. */
   'starts-soon': { readonly run: RunId; readonly at: number };
   /**

@@ -93,6 +93,7 @@ export const RESTART_ONLY_SETTINGS = [
   'metrics',
   'proxy',
   'webhookUrl',
+  'webhookExtraEvents',
   'heartbeatUrl',
 ] as const;
 type RestartOnlySetting = (typeof RESTART_ONLY_SETTINGS)[number];
@@ -105,6 +106,7 @@ const RESTART_ONLY_LABELS: Readonly<Record<RestartOnlySetting, string>> = {
   metrics: 'LOCKSTEP_METRICS_PORT and LOCKSTEP_METRICS_HOST',
   proxy: 'HTTPS_PROXY and NO_PROXY',
   webhookUrl: 'LOCKSTEP_WEBHOOK_URL',
+  webhookExtraEvents: 'LOCKSTEP_WEBHOOK_EXTRA_EVENTS',
   heartbeatUrl: 'LOCKSTEP_HEARTBEAT_URL',
 };
 

@@ -295,6 +295,7 @@ const EVENT_MESSAGES: EventFormatters<SentenceCode> = {
     const what = act === 'vouch' ? `mark the unfinished steps of run ${run} as done` : `${act} run ${run}`;
     return `Request to ${what} was refused: ${reasons.join(', ')}.`;
   },
+  scheduled: ({ run, at }) => `Run ${run} is scheduled for ${clockTime(at)}.`,
   'starts-soon': ({ run, at }) => `Run ${run} starts within the hour, at ${clockTime(at, at)}.`,
   'start-blocked': ({ at }) => `As things stand, the run will not start at ${clockTime(at)}.`,
   'start-possible': ({ at }) => `The obstacle is gone, so the run can start at ${clockTime(at)} after all.`,

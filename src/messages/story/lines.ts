@@ -94,6 +94,7 @@ const RUN_LINES: { readonly [C in RunEvent['code']]?: LineFormatter<C> } = {
   rejected: ({ why }, { who, plan }) => `${who} rejected ${plan}${quote(why)}`,
   refused: (event, subjects) =>
     `${subjects.who} tried to ${formatAttempt(event, subjects)}, but ${formatDenial(event)}`,
+  scheduled: ({ at }, { what }) => `${capitalize(what)} is scheduled for ${clockTime(at)}`,
   starts: (_, { what, run }) => capitalize(run === undefined ? `${what} started` : formatRunAction(run, 'ongoing')),
   'start-blocked': ({ at }, { what, run, now }, details) =>
     joinLine(`As things stand, ${what} will not start at ${clockTime(at, now)}`, formatDetails(details, run)),
