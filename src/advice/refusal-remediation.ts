@@ -82,6 +82,7 @@ const HINTS: Readonly<Record<Suggestion['hint'], string>> = {
   fence: 'If the member is lost for good, power its host off or fence it',
   fix: 'Resolve the reason above',
   'stop-in-place': 'To stop the instances in place instead of moving them, run',
+  'left-out': 'Install those packages separately. To see what is pending, run',
   'by-name': 'To reboot anyway, run',
 };
 

@@ -26,7 +26,17 @@ type PlanPart<N extends RunType, Part> = (context: PlannerContext, request: Proc
 
 /** The command to run after a refusal, and what comes before it. The planner has a sentence for each hint. */
 export interface Suggestion {
-  readonly hint: 'none' | 'nothing' | 'no-member' | 'missing' | 'wait' | 'fence' | 'fix' | 'by-name' | 'stop-in-place';
+  readonly hint:
+    | 'none'
+    | 'nothing'
+    | 'no-member'
+    | 'missing'
+    | 'wait'
+    | 'fence'
+    | 'fix'
+    | 'by-name'
+    | 'stop-in-place'
+    | 'left-out';
   readonly command: NextCommand;
 }
 

@@ -275,7 +275,6 @@ function measureDirectly(
   const ownAddress = member.faults.addressLost === true ? 'missing' : 'present';
   return {
     bootId: getBootId(world, member),
-    kernels: { running: '6.8.0-79-generic', installed: [{ version: '6.8.0-79-generic', installedAt: 0 }] },
     binaries: [...new Set([member.revision, ...member.installed])].map(describe),
     process: facts.process &&
       running && {

@@ -41,10 +41,11 @@ export function stageUpdates(ctx: CommandContext, staging: UpdateStaging): Promi
       return staged;
     });
     endPreparation(deps, cluster.name, aborted);
+    const hasFiles = [...updates.values()].some((result) => result.ok && result.value.packages.length > 0);
     await card.end(
       aborted.aborted
         ? renderAborted(cluster, aborted, { refusalTitle, command: formatRequestCommand(cluster.name, request) })
-        : { message: stagedUpdatesMessage(cluster.name, updates, 'staged'), data: null },
+        : { message: stagedUpdatesMessage(cluster.name, updates, hasFiles ? 'staged' : 'read'), data: null },
     );
     await saveStagingCard(deps.store, files, null);
     if (!aborted.aborted) await staging.proceed(updates);

@@ -259,7 +259,7 @@ function stagesTable(plan: Plan): Block {
     PLAN_CARD.stepColumns(),
     plan.stages.map((stage, index) => [
       String(index + 1),
-      formatStageTitle(plan, stage, pkg),
+      formatStageTitle(plan, stage, pkg) + (stage.ifRebootDue === undefined ? '' : PLAN_CARD.ifRebootDue()),
       stage.steps.map((step) => step.member).join(', '),
       `${Math.ceil(Math.max(0, ...stage.steps.map(getTimeLimitMs)) / 1000)} s`,
     ]),

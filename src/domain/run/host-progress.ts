@@ -18,6 +18,8 @@ export interface HostProgress {
   readonly member: MemberName;
   /** The first step for this member that is not done. Null if all are, or if the member's turn has not come. */
   readonly step: StepKind | null;
+  /** Set if that step is a site check. */
+  readonly check?: string;
   readonly state: StepState;
   readonly isUpdated: boolean;
   readonly isRebooted: boolean;
@@ -46,7 +48,8 @@ export function listHostProgress(run: Run): readonly HostProgress[] {
     if (open.length === 0) return { ...host, step: null, state: 'done' };
     if (current === undefined || !open.includes(current)) return { ...host, step: null, state: 'pending' };
     const records = open.filter(({ stage }) => stage === current.stage).map(({ record }) => record);
-    return { ...host, step: current.call.kind, state: getWorstStepState(records) };
+    const check = current.call.kind === 'site-check' && { check: current.call.name };
+    return { ...host, ...check, step: current.call.kind, state: getWorstStepState(records) };
   });
 }
 

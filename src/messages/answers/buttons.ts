@@ -20,7 +20,8 @@ export function planAgainLabel(): string {
 }
 
 export function approveLabel(plan: Plan): string {
-  const counted = plan.instancesStopped === 0 ? '' : `, stop ${plural(plan.instancesStopped, 'instance')}`;
+  const limit = plan.stages.some(({ ifRebootDue }) => ifRebootDue !== undefined) ? 'up to ' : '';
+  const counted = plan.instancesStopped === 0 ? '' : `, stop ${limit}${plural(plan.instancesStopped, 'instance')}`;
   const stops = includesNewInstances(plan) ? `, stop ${plan.instancesStopped} or more instances` : counted;
   if (requiresBreakGlass(plan)) return `Break glass${stops}`;
   return `${declaresDead(plan.strategy) ? 'Confirm dead members' : 'Approve'}${stops}`;

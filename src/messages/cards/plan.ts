@@ -114,6 +114,7 @@ export const PLAN_CARD = {
   typeCommand: () => 'To approve by command: ',
   neverRecommended: () => ' Lockstep never recommends this strategy.',
   change: () => 'Database change: the recorded API extension count is set to ',
+  ifRebootDue: () => ' (if a reboot is due)',
   stepColumns: () => ['', 'step', 'members', 'time limit'],
   script: (step: string, members: string) => `Script of step ${step} on ${members}:`,
   command: (step: string, members: string) => `Step ${step} on ${members}:`,

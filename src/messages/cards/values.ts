@@ -1,4 +1,5 @@
 /** Formats the values that all cards share: daemon phases, and run and step states. */
+import { readAchievedProcedure } from '../../domain/run/instance-outcome.ts';
 import type { RunType } from '../../domain/common/operation-names.ts';
 import type { Severity } from '../../domain/finding/finding.ts';
 import { getPackaging } from '../../domain/observation/packaging.ts';
@@ -56,8 +57,9 @@ export function runNoun({ plan }: Pick<Run, 'plan'>): string {
 }
 
 /** Says what a run does, as in `start LXD on m1`, `starting LXD on m1` or `started LXD on m1`. */
-export function formatRunAction({ plan }: Pick<Run, 'plan'>, form: keyof VerbForms): string {
-  const procedure = readProcedure(plan);
+export function formatRunAction(run: Run | Pick<Run, 'plan'>, form: keyof VerbForms): string {
+  const { plan } = run;
+  const procedure = form === 'past' && 'steps' in run ? readAchievedProcedure(run) : readProcedure(plan);
   const { verb, object } = getMessages(procedure).action(procedure, getPackaging(plan), plan);
   return `${VERBS[verb][form]} ${object}`;
 }

@@ -18,7 +18,10 @@ const LEAVE_MEMBER = { afterAbort: 'check the member with "status"' };
 const REPAIR_CERTIFICATE = { afterAbort: 'request renew-certificate again' };
 const FIX_INSTANCE = { fix: 'wait until that instance is idle, or fix the error in its configuration' };
 const STAGE_AGAIN = { afterAbort: 'request update-hosts again', isPlanOutdated: true } as const;
-const FIX_SITE_CHECK = { fix: 'fix what the check reports', alternative: 'Mark the step as done to go on without it.' };
+const FIX_SITE_CHECK = {
+  fix: 'fix what the check reports, whose output is in Details',
+  alternative: 'Mark the step as done to go on without it.',
+};
 const WAIT = { fix: 'wait for that to finish' };
 
 function getRemedies(pkg: Packaging): Readonly<Record<string, StepRemedy>> {
@@ -92,6 +95,7 @@ function getRemedies(pkg: Packaging): Readonly<Record<string, StepRemedy>> {
     'updates-conflict': STAGE_AGAIN,
     'updates-failed': { fix: "fix the cause that apt's log shows, or remove the package that fails" },
     'updates-gone': STAGE_AGAIN,
+    'updates-interrupted': { alternative: 'That finishes the installation.' },
     'updates-no-space': {
       fix: 'free space where "df -h" shows none, for example by purging an old kernel with "dpkg --purge"',
     },

@@ -177,7 +177,8 @@ function formatDetails(details: readonly RunEvent[], run: Run | undefined): stri
 
 /** Returns the first reason for a run's state. Its card has the rest. */
 function formatCause(details: readonly RunEvent[], run: Run | undefined): string | null {
-  const [first] = splitSentences(formatDetails(details, run));
+  const gate = details[0]?.code === 'gate-closed' ? details[0].reasons[0]?.text : undefined;
+  const [first] = splitSentences(gate ?? formatDetails(details, run));
   return first === undefined ? null : truncateTitle(first, MAX_QUOTE_LENGTH);
 }
 

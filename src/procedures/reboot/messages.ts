@@ -22,9 +22,9 @@ export const REBOOT_MESSAGES: ProcedureMessages<'reboot'> = {
   noun: ({ details }) => (details.hosts.length === 1 ? `reboot of ${listHosts(details)}` : 'rolling reboot'),
   action: ({ details }) => ({
     verb: 'reboot',
-    object: `${formatScope(details)}${isConditional(details) ? ' as needed' : ''}`,
+    object: `${formatScope(details)}${isConditional(details) && !hasSkipped(details) ? ' as needed' : ''}`,
   }),
-  success: ({ details }) => (details.hosts.length === 0 ? 'no member rebooted' : `${formatScope(details)} rebooted`),
+  success: ({ details }) => `${formatScope(details)} rebooted`,
   describe: (plan, { details, options }) => ({
     ...describeReboots(plan, details, options),
     action: formatAction(details),
@@ -35,6 +35,10 @@ export const REBOOT_MESSAGES: ProcedureMessages<'reboot'> = {
     formatSkippedReboot([...notNeeded, ...needUnknown], needUnknown),
   stageTitle: (_, stage, pkg) => formatHostStageTitle(stage, pkg),
 };
+
+function hasSkipped({ notNeeded, needUnknown = [] }: RebootDetails): boolean {
+  return notNeeded.length + needUnknown.length > 0;
+}
 
 function formatAction(details: RebootDetails): string {
   const { hosts, notNeeded } = details;

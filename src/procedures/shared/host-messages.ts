@@ -68,7 +68,10 @@ export function isConditional({ hosts }: RebootDetails): boolean {
 }
 
 export function listExpecting({ hosts }: RebootDetails, expectation: RebootExpectation): readonly string[] {
-  return hosts.filter(({ expected }) => expected === expectation).map(({ member }) => member);
+  return hosts
+    .filter(({ expected }) => expected === expectation)
+    .map(({ member }) => member)
+    .toSorted();
 }
 
 /** Returns the end of a sentence about the hosts, which is empty for a single one. */
@@ -96,6 +99,7 @@ export function listHosts({ hosts }: RebootDetails): string {
 }
 
 export function formatScope(details: RebootDetails): string {
+  if (details.hosts.length === 0) return 'no member';
   return details.hosts.length === 1 ? listHosts(details) : plural(details.hosts.length, 'member');
 }
 
@@ -142,15 +146,16 @@ function formatInstances(details: RebootDetails): string {
 
 function formatConditionalInstances(details: RebootDetails): string {
   const outcomes = formatOutcomes(details);
-  return outcomes === null
-    ? formatInstances(details)
-    : `${outcomes} A host that is not rebooted keeps its instances running.`;
+  return outcomes === null ? formatInstances(details) : `Not affected, unless their host reboots. ${outcomes}`;
 }
 
 function formatOutcomes({ hosts }: RebootDetails): string | null {
   const fates = hosts.flatMap((host) => host.fates);
   const lines = OUTCOMES.flatMap(([matches, outcome]) => {
-    const names = fates.filter(({ fate }) => matches(fate)).map(formatInstance);
+    const names = fates
+      .filter(({ fate }) => matches(fate))
+      .map(formatInstance)
+      .toSorted();
     return names.length === 0 ? [] : `${listTruncated(names)}: ${outcome}.`;
   });
   return lines.length === 0 ? null : lines.join(' ');
@@ -168,7 +173,6 @@ function formatLaterInstances(plan: Plan): string | null {
 function getActivities(pkg: Packaging): Readonly<Partial<Record<StepKind, string>>> {
   return {
     'install-updates': 'installing updates',
-    'site-check': 'running the site check',
     evacuate: 'evacuating',
     'set-noout': 'setting noout',
     reboot: 'rebooting',
@@ -186,9 +190,10 @@ export const HOST_PROGRESS_COLUMNS = ['', 'members', 'progress'];
 
 /** Formats the cell of a host in the table on the run card. */
 export function formatHostProgress(host: HostProgress, runState: RunState, pkg: Packaging): string {
-  const { step, state, isUpdated } = host;
+  const { step, check, state, isUpdated } = host;
   if (step === null) return state === 'done' ? formatFinishedHost(host) : 'not started';
-  const activity = formatActivity(step, state, runState, pkg);
+  const name = check === undefined ? (getActivities(pkg)[step] ?? step) : `running the site check ${check}`;
+  const activity = formatActivity(name, step, state, runState);
   return isUpdated ? `updated, ${activity}` : activity;
 }
 
@@ -199,8 +204,7 @@ function formatFinishedHost({ isUpdated, isRebooted }: HostProgress): string {
 
 const GATED_STEPS: ReadonlySet<StepKind> = new Set(['install-updates', 'evacuate', 'set-noout', 'reboot']);
 
-function formatActivity(step: StepKind, state: HostProgress['state'], runState: RunState, pkg: Packaging): string {
-  const activity = getActivities(pkg)[step] ?? step;
+function formatActivity(activity: string, step: StepKind, state: HostProgress['state'], runState: RunState): string {
   const isAtGate = state === 'pending' && GATED_STEPS.has(step);
   if (runState === 'running') return isAtGate ? `checks before ${activity}` : activity;
   return `${runState === 'paused' ? 'paused' : 'stopped'} ${state === 'pending' ? 'before' : 'while'} ${activity}`;

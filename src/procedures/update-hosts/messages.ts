@@ -68,7 +68,7 @@ export const UPDATE_HOSTS_REFUSALS: RefusalMessages<'no-updates'> = {
 
 function formatScope({ updates }: UpdateDetails): string {
   const [first, other] = updates;
-  return first !== undefined && other === undefined ? `the host ${first.member}` : plural(updates.length, 'host');
+  return first !== undefined && other === undefined ? `host ${first.member}` : plural(updates.length, 'host');
 }
 
 function formatRebootCount({ hosts, updates }: UpdateDetails): string {
@@ -80,9 +80,11 @@ function formatAction(details: UpdateDetails): string {
   const notable = listNotable(details.updates);
   const expected = listExpecting(details, 'reboot');
   return joinSentences(
-    `Install ${formatCounts(details.updates)}${formatHostOrder(details)}.`,
-    notable.length === 0 ? null : `They include ${listTruncated(notable)}.`,
-    'A host then reboots if that is due.',
+    `Install ${formatCounts(details.updates)}.`,
+    notable.length === 0 ? null : `That includes ${listTruncated(notable)}.`,
+    details.hosts.length === 1
+      ? 'The host then reboots if that is due.'
+      : `The run takes the hosts${formatHostOrder(details).slice(1)}, and reboots each if that is due.`,
     expected.length === 0 ? 'No reboot is expected.' : `Expected to reboot: ${listTruncated(expected)}.`,
     formatEvacuatedHosts(details),
   );

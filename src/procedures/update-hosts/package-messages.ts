@@ -27,7 +27,7 @@ export function groupHosts<Host extends { readonly member: MemberName }>(
 
 const MAX_COUNT_GROUPS = 3;
 
-/** As in `22 packages (20 security) on m1 and m2; 3 packages (3 security) on m3`. */
+/** As in `22 packages (20 security) on each of m1 and m2; 3 packages (3 security) on m3`. */
 export function formatCounts(updates: readonly HostUpdates[]): string {
   const countSecurity = ({ packages }: HostUpdates): number => packages.filter(({ isSecurity }) => isSecurity).length;
   const groups = groupHosts(updates, (host) =>
@@ -36,7 +36,9 @@ export function formatCounts(updates: readonly HostUpdates[]): string {
       : `${plural(host.packages.length, 'package')} (${countSecurity(host)} security)`,
   );
   if (groups.length <= MAX_COUNT_GROUPS)
-    return groups.map(({ members, text }) => `${text} on ${listTruncated(members)}`).join('; ');
+    return groups
+      .map(({ members, text }) => `${text} on ${members.length > 1 ? 'each of ' : ''}${listTruncated(members)}`)
+      .join('; ');
   const counts = updates.map(({ packages }) => packages.length);
   const security = Math.max(...updates.map(countSecurity));
   return `${Math.min(...counts)} to ${Math.max(...counts)} packages (up to ${security} security) on each of ${updates.length} members`;
@@ -73,19 +75,20 @@ const WHY_LEFT_OUT: Readonly<Record<LeftOutPackage['reason'], string>> = {
   'not-security': 'no security update',
 };
 
-/** Returns one sentence, or null if nothing was left out. Only a count stands for what `--security` has excluded. */
+/** Returns null if nothing was left out. Only a count stands for what `--security` has excluded. */
 export function formatLeftOut(updates: readonly HostUpdates[]): string | null {
   const all = updates.flatMap(({ leftOut }) => leftOut);
   const clauses = LEFT_OUT_REASONS.flatMap((reason) => {
     const names = [...new Set(all.filter((each) => each.reason === reason).map(({ name }) => name))];
     if (names.length === 0) return [];
-    if (reason === 'not-security') return [plural(names.length, 'other update')];
+    if (reason === 'not-security')
+      return [`${plural(names.length, 'update')} that ${inflect(names.length, 'is', 'are')} not for security`];
     return [`${listTruncated(names)} (${WHY_LEFT_OUT[reason]})`];
   });
   if (clauses.length === 0) return null;
-  const security = new Set(all.filter(({ isSecurity }) => isSecurity).map(({ name }) => name)).size;
-  const urgency = ` ${security} of these ${inflect(security, 'is a security update', 'are security updates')}.`;
-  return `Left out: ${clauses.join('; ')}.${security === 0 ? '' : urgency}`;
+  const security = [...new Set(all.filter(({ isSecurity }) => isSecurity).map(({ name }) => name))];
+  const urgency = ` A security update stays pending for ${listTruncated(security)}.`;
+  return `Left out: ${clauses.join('; ')}.${security.length === 0 ? '' : urgency}`;
 }
 
 /** Returns the pointer to `upgrade` if the daemon's own package was left out. */

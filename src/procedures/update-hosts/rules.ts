@@ -6,6 +6,7 @@
 import type { RebootExpectation } from '../../domain/plan/operations/evacuation.ts';
 import { hashPackageList, type HostUpdates, isLoadedAtBoot } from '../../domain/plan/operations/host-updates.ts';
 import type { OperationRequest } from '../../domain/plan/operations/requests.ts';
+import { buildNextCommand } from '../../domain/remediation/next-command.ts';
 import type { ProcedureRules, Suggestion } from '../procedure.ts';
 import { GATE_WAIT_S } from '../shared/evacuation.ts';
 import type { PlannerContext, ReachedMember } from '../shared/planner-context.ts';
@@ -75,7 +76,11 @@ function guardStaging(context: PlannerContext, request: UpdateRequest): readonly
 }
 
 function suggest(context: PlannerContext, request: UpdateRequest, reasons: readonly Reason[]): Suggestion | null {
-  if (reasons[0]?.code === 'nothing-to-do') return null;
+  const says = reasons[0]?.says;
+  if (says?.of === 'no-updates') {
+    const isLeftOut = says.updates.some(({ leftOut }) => leftOut.some(({ reason }) => reason !== 'not-security'));
+    return isLeftOut ? { hint: 'left-out', command: buildNextCommand('status', context.input.cluster.name) } : null;
+  }
   if (reasons[0]?.code !== 'not-staged') return suggestForHosts(context, request, reasons, findBlockers);
   return { hint: 'fix', command: { ...request, cluster: context.input.cluster.name } };
 }
