@@ -1,7 +1,10 @@
-/** A reboot that is scheduled for prod, which follows staging. */
+/** A reboot or a host update that is scheduled for prod, which follows staging. */
 import { expect, test } from 'vitest';
 import { DAY_MS } from '../../../src/domain/time/units.ts';
+import { formatApproveCommand } from '../../../src/messages/cards/plan.ts';
+import { offerPackages } from '../../../src/simulator/model/packages.ts';
 import { REBOOT_REQUIRED_FILE } from '../../../src/simulator/model/reboot.ts';
+import { UPDATES } from '../../../src/simulator/update-scenarios.ts';
 import { setInstanceState } from '../../simulator/model-services.ts';
 import { injectFault, repairHost } from '../../tools/explorer/hosts.ts';
 import { listCalls, saying, startTeam } from './team.ts';
@@ -18,10 +21,7 @@ async function request(team, line: string): Promise<string> {
   await team.watch(0.2);
   const card = team.messages.findLast(({ text }) => text.includes('approval needed')).text;
   const { id, plan } = (await team.store.listRuns({ limit: 1 }))[0];
-  await team.type(
-    'Ben',
-    `approve ${id}${plan.instancesStopped > 0 ? ` --confirm-stop ${plan.instancesStopped}` : ''} &`,
-  );
+  await team.type('Ben', `${formatApproveCommand(id, plan)} &`);
   return card;
 }
 
@@ -193,4 +193,41 @@ test('a reboot that waits for an upgrade has its own forecast', async () => {
   expect(listCalls(await team.watch(15))).toMatchObject([
     saying(/will not start.*no reboot on staging/s, TO_REQUESTER),
   ]);
+});
+
+/** Offers m1 a new kernel, and schedules the host updates as the manual does. */
+async function scheduleUpdates(team, offered: readonly string[]): Promise<void> {
+  for (const cluster of offered) offerPackages(team.sites[cluster].member('m1'), UPDATES.kernel);
+  const staging = 'update-hosts staging --security --at "in 3m"';
+  await (offered.includes('staging') ? request(team, staging) : team.type('Ada', staging));
+  await request(team, 'update-hosts prod --security --include-new-instances --at "in 20m"');
+}
+
+test.for([
+  ['has succeeded', ['staging', 'prod']],
+  ['had nothing to install', ['prod']],
+])("prod's hosts are updated if staging's update %s", async ([, offered]) => {
+  const team = await start();
+  await scheduleUpdates(team, offered);
+  expect(listCalls(await team.watch(30))).toEqual([]);
+  expect(await findLastRun(team, 'prod')).toMatchObject({ state: 'succeeded' });
+});
+
+test("prod's hosts are not updated if the installation has failed on staging", async () => {
+  const team = await start();
+  team.sites.staging.member('m1').faults.nextApt = 'no-initrd';
+  await scheduleUpdates(team, ['staging', 'prod']);
+  await team.watch(22);
+  expect(await findLastRun(team, 'staging')).toMatchObject({ state: 'paused' });
+  const { state, startedAt, explanation } = await findLastRun(team, 'prod');
+  expect([state, startedAt, explanation[0].code]).toEqual(['stale', null, 'rollout-held']);
+});
+
+test('a reboot of staging does not release a host update of prod', async () => {
+  const team = await start();
+  await reboot(team, 'staging');
+  offerPackages(team.sites.prod.member('m1'), UPDATES.kernel);
+  await request(team, 'update-hosts prod --at "in 3m"');
+  await team.watch(4);
+  expect((await findLastRun(team, 'prod')).explanation[0].obstacle).toMatchObject({ of: 'no-run' });
 });

@@ -1,8 +1,10 @@
-/** The owners of instances learn of a reboot through the webhook and the card's Details. */
+/** The owners of instances learn of a reboot or a host update through the webhook and the card's Details. */
 import { expect, test } from 'vitest';
 import { runData } from '../../../src/chat/views/run.ts';
 import { DAY_MS } from '../../../src/domain/time/units.ts';
+import { offerPackages } from '../../../src/simulator/model/packages.ts';
 import { REBOOT_REQUIRED_FILE } from '../../../src/simulator/model/reboot.ts';
+import { UPDATES } from '../../../src/simulator/update-scenarios.ts';
 import { aCluster } from '../../support/observation/cluster.ts';
 import { saying, startTeam } from './team.ts';
 
@@ -107,4 +109,25 @@ test('the JSON of a run says which hosts have rebooted, and which steps were ski
   ]);
   const reboots = steps.filter(({ id }) => id.endsWith('reboot'));
   expect(Object.fromEntries(reboots.map((step) => [step.member, step.state]))).toEqual({ m1: 'done', m2: 'skipped' });
+});
+
+test('a host update announces the expected reboots, and its JSON and Details have the packages', async () => {
+  const team = await startWithExtraEvents();
+  offerPackages(team.sites.prod.member('m1'), [...UPDATES.withoutReboot, ...UPDATES.library, ...UPDATES.leftOut]);
+  const card = await request(team, 'update-hosts prod m1 --security');
+  await approve(team, 'Ben', card);
+  await team.watch(10);
+  const fates = ON_M1.map((instance) => ({ ...instance, reboot: 'expected' }));
+  expect(listRunEvents(team)).toMatchObject([
+    { event: 'run.started', plan: { strategy: 'update-hosts', startsAt: null, fates } },
+    { event: 'run.ended', outcome: 'succeeded' },
+  ]);
+  expect(runData(await findLastRun(team)).hosts[0].result).toMatchObject({
+    reboot: 'done',
+    installation: { installed: 3, kept: { names: ['/etc/sudoers.dpkg-dist'] } },
+    pending: { names: expect.arrayContaining(['ceph-common', 'tzdata']), security: 1 },
+  });
+  expect(await team.press('Dan', card, 'Details')).toMatchObject([
+    saying(/To install on m1: curl 8\.5\.0-3/, { file: expect.stringContaining('sha256:') }),
+  ]);
 });
