@@ -31,7 +31,7 @@ import { saveRecommendation } from './recommendation.ts';
 import { getApprovalTerms } from '../../domain/policy/policy.ts';
 import type { RolloutCardContext, UpgradeCardContext } from '../../procedures/procedure.ts';
 
-export type AcceptedPlan = Extract<PlanResult, { kind: 'plan' }>;
+type AcceptedPlan = Extract<PlanResult, { kind: 'plan' }>;
 
 export interface PlanSubmission {
   readonly run: RunId;
