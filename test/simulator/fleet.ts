@@ -1,5 +1,6 @@
 /** Lockstep with several clusters on the simulator's model. It monitors them by its own schedule, in simulated time. */
 import { releaseTable } from '../../src/lxd/data/index.ts';
+import { getCodeHash } from '../../src/lxd/program.ts';
 import { composeProcess } from '../engine/model/process.ts';
 import { makeKillable } from '../support/engine/killable-port.ts';
 import { bootCluster } from '../../src/simulator/scenario-actions.ts';
@@ -12,6 +13,7 @@ import { withRunHistory } from '../../src/app/status/run-history.ts';
 import { readMaintenanceFacts, readRaftLog, readRemovalFacts } from './model-readers.ts';
 import { createFailpoints } from '../../src/engine/failpoints.ts';
 import { processPendingApprovals } from '../../src/app/run/pending-approvals.ts';
+import { cleanUpStagedFiles } from '../../src/app/staged-snaps/cleanup.ts';
 import { startWatch } from '../../src/app/watch/start-watch.ts';
 import { saveWatchSetting } from '../../src/app/watch/watch-settings.ts';
 import { simulate } from './simulation.ts';
@@ -57,6 +59,8 @@ function createSite({ members, hasCeph = false, builds = { pair: 'fixed', from: 
     morePoolReadings: [],
     /** The members whose pool answers as one has in the storage lab. See `replaceLocalPool`. */
     recordedPools: {},
+    /** The step groups that the program on each member allows, for the access mode `restricted`. */
+    stepGroups: {},
   };
 }
 
@@ -105,6 +109,8 @@ function createMemberPorts(sites, { clock, sleep, advanceTo }) {
       if (site.recordedPools[name] !== undefined) replaceLocalPool(parts, site.recordedPools[name]);
     }
     addStagedPart(site, parts);
+    if (name in site.stepGroups)
+      add('program', `uid 0\ncode ${getCodeHash()}\ngroups ${site.stepGroups[name].join()}\nforced yes`);
   };
   return {
     probe: async (cluster) => {
@@ -206,10 +212,12 @@ export function startFleet(clusters, { slack, webhook }) {
     });
     composed.runner.reconcile().catch((error: unknown) => errors.push(error));
     composed.outbox.kick();
-    const remindApprovers = async (): Promise<void> => {
-      while ((await timers.sleep(30_000)) === 'elapsed') await processPendingApprovals(composed.deps);
+    const repeat = async (everyMs: number, task: (deps) => Promise<void>): Promise<void> => {
+      while ((await timers.sleep(everyMs)) === 'elapsed') await task(composed.deps);
     };
-    remindApprovers().catch((error: unknown) => errors.push(error));
+    Promise.all([repeat(30_000, processPendingApprovals), repeat(60_000, cleanUpStagedFiles)]).catch((error: unknown) =>
+      errors.push(error),
+    );
     return { ...composed, life, watch: startWatch(composed.deps) };
   }
 

@@ -6,7 +6,7 @@ import {
 } from '../../src/domain/observation/maintenance-facts.ts';
 import { shellQuote } from '../../src/simulator/host/shell-quote.ts';
 import type { SimulatedMember } from '../../src/simulator/model/types.ts';
-import { recordImpact, type World } from '../../src/simulator/model/world.ts';
+import { getPaths, recordImpact, type World } from '../../src/simulator/model/world.ts';
 import { evaluateShell } from '../support/member/probe.ts';
 import { type Answer, type Call, POLL_WAIT_S, stillPending } from './model-call.ts';
 
@@ -15,6 +15,7 @@ export interface CheckBehavior {
   readonly exitCode?: number;
   readonly output?: string;
   readonly durationS?: number;
+  readonly failsOnce?: boolean;
 }
 
 const TIMED_OUT = 124;
@@ -27,7 +28,7 @@ export function installSiteCheck(
   name: SiteCheckName,
   behavior: CheckBehavior = {},
 ): void {
-  const check = { state: 'ready', exitCode: 0, output: '', durationS: 1, ...behavior };
+  const check = { state: 'ready', exitCode: 0, output: '', durationS: 1, failsOnce: false, ...behavior };
   world.disk(member).write(getPath(name), JSON.stringify(check));
 }
 
@@ -42,16 +43,19 @@ export function listSiteChecks(world: World, member: SimulatedMember): readonly 
   });
 }
 
-const getStatusPath = ({ directory, args }: Call): string => `${directory}/${args.name}.status`;
-
-/** Returns the last call of this run, with the exit code that it has or will have. */
-function readAttempt(call: Call) {
-  const { world, member, disk } = call;
-  const attempt = JSON.parse(disk.read(getStatusPath(call)) ?? 'null');
-  if (attempt === null) return null;
-  const isInterrupted = member.bootedAt > attempt.startedAt && member.bootedAt < attempt.endsAt;
-  return isInterrupted ? { ...attempt, exitCode: null } : { ...attempt, isRunning: world.state.now < attempt.endsAt };
+function getStatusPath(member: SimulatedMember, run: string, name: string): string {
+  return `${getPaths(member).common}/lockstep/${run}/${name}.status`;
 }
+
+/** Returns the run's last call of the check, with the exit code that it has or will have. */
+export function readLastCall(world: World, member: SimulatedMember, run: string, name: string) {
+  const call = JSON.parse(world.disk(member).read(getStatusPath(member, run, name)) ?? 'null');
+  if (call === null) return null;
+  const isInterrupted = member.poweredOffAt >= call.startedAt && member.poweredOffAt < call.endsAt;
+  return isInterrupted ? { ...call, exitCode: null } : { ...call, isRunning: world.state.now < call.endsAt };
+}
+
+const readAttempt = ({ world, member, args }: Call) => readLastCall(world, member, args.run, args.name);
 
 function startCheck(call: Call): string | undefined {
   const { world, member, disk, args } = call;
@@ -63,8 +67,13 @@ function startCheck(call: Call): string | undefined {
   recordImpact(world, member, ['site-check', args.name, ...running].join(' '));
   const [startedAt, limitS] = [world.state.now, Number(args.limit)];
   const endsAt = startedAt + Math.min(check.durationS, limitS) * 1000;
-  const exitCode = check.durationS > limitS ? TIMED_OUT : check.exitCode;
-  disk.write(getStatusPath(call), JSON.stringify({ startedAt, endsAt, exitCode, output: check.output }));
+  const ownExitCode = check.failsOnce ? 1 : check.exitCode;
+  const exitCode = check.durationS > limitS ? TIMED_OUT : ownExitCode;
+  disk.write(getPath(args.name), JSON.stringify({ ...check, failsOnce: false }));
+  disk.write(
+    getStatusPath(member, args.run, args.name),
+    JSON.stringify({ startedAt, endsAt, exitCode, output: check.output }),
+  );
   return undefined;
 }
 

@@ -32,6 +32,10 @@ export function listStagedFiles(disk: MemberDisk): readonly string[] {
   return [UPDATES_DIR, ARCHIVES].flatMap((directory) => disk.list(directory).map((name) => `${directory}/${name}`));
 }
 
+export function changeStagedPackages(disk: MemberDisk): void {
+  for (const name of disk.list(ARCHIVES)) disk.write(`${ARCHIVES}/${name}`, 'changed');
+}
+
 function isClusterPackage({ name, source = name }: PackageOffer): boolean {
   return new RegExp(evaluateShell('stage-updates', 'printf %s "$CLUSTER_SOURCES"')).test(source);
 }
@@ -116,10 +120,10 @@ const getAttemptsPath = ({ directory }: Call): string => `${directory}/updates-a
 
 function reportInstalled(call: Call): string {
   const { installed } = getPackages(call.member);
-  const attempted: readonly string[] = readJson(call.disk, getAttemptsPath(call));
+  const attempted = new Set<string>(readJson(call.disk, getAttemptsPath(call)));
   const manifest = (readJson(call.disk, MANIFEST) ?? []).filter(({ name }) => name in installed);
   const classify = ({ name, version }: PackageOffer): string => {
-    if (installed[name].version === version && attempted.includes(name)) return 'installed';
+    if (installed[name].version === version && attempted.has(name)) return 'installed';
     return compareVersions(installed[name].version, version) >= 0 ? 'present' : 'skipped';
   };
   const list = (state: string): readonly PackageOffer[] => manifest.filter((offer) => classify(offer) === state);
@@ -156,8 +160,8 @@ async function installUpdates(call: Call): Promise<string> {
   const refusal = refuseFiles(call);
   if (refusal !== undefined) return refusal;
   if (member.faults.freeBytes === 0) return 'failed reason=write';
-  const approved = listNames(readJson(disk, MANIFEST));
-  const isAllowed = ({ name }: PackageOffer): boolean => approved.includes(name);
+  const approved = new Set(listNames(readJson(disk, MANIFEST)));
+  const isAllowed = ({ name }: PackageOffer): boolean => approved.has(name);
   const selected = selectPackages(packages, { offers: readJson(disk, LISTS), isAllowed });
   disk.write(getAttemptsPath(call), JSON.stringify([...(attempted ?? []), ...listNames(selected)]));
   beginInstallation(world, member, selected);

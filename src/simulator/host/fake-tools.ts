@@ -23,6 +23,7 @@ export const FORWARDED_TOOLS: readonly string[] = [
   'apt-cache',
   'dpkg',
   'dpkg-query',
+  'dpkg-reconfigure',
   'systemd-run',
   'curl',
   'sqlite3',

@@ -7,7 +7,7 @@ import { recordImpact, schedule, type World } from './world.ts';
 
 const KERNEL_PACKAGE = /^linux-image-(\d.*)$/;
 const FIRST_KERNEL = '6.8.0-79-generic';
-const INSTALL_MS = 2_000;
+const VERSION_ORDER = new Intl.Collator('en', { numeric: true });
 
 /** What a kernel's script prints before it fails. */
 const SCRIPT_ERRORS: Readonly<Partial<Record<AptFault, string>>> = {
@@ -45,7 +45,7 @@ export function offerPackages(member: SimulatedMember, offers: readonly PackageO
 }
 
 export function compareVersions(a: string, b: string): number {
-  return a.localeCompare(b, 'en', { numeric: true });
+  return VERSION_ORDER.compare(a, b);
 }
 
 export function formatPackageFile({ name, version }: PackageOffer): string {
@@ -84,14 +84,16 @@ export function selectPackages(
   packages: HostPackages,
   { offers, isAllowed, names }: AptChoice,
 ): readonly PackageOffer[] {
-  const withNeeded = (offer: PackageOffer): readonly PackageOffer[] => [
-    offer,
-    ...offers.filter((other) => other.name === offer.needs && isNewer(packages, other)).flatMap(withNeeded),
-  ];
+  const newer = new Map(offers.filter((offer) => isNewer(packages, offer)).map((offer) => [offer.name, offer]));
+  const requested = new Set(names ?? newer.keys());
+  const withNeeded = (offer: PackageOffer): readonly PackageOffer[] => {
+    const needed = newer.get(offer.needs ?? '');
+    return needed === undefined ? [offer] : [offer, ...withNeeded(needed)];
+  };
   const canInstall = (offer: PackageOffer): boolean =>
     packages.installed[offer.name]?.isHeld !== true && (isAllowed?.(offer) ?? true);
   const groups = listUpgradable(packages, offers)
-    .filter(({ name }) => names?.includes(name) ?? true)
+    .filter(({ name }) => requested.has(name))
     .map(withNeeded);
   return [...new Set(groups.filter((group) => group.every(canInstall)).flat())];
 }
@@ -114,7 +116,7 @@ export function beginInstallation(world: World, member: SimulatedMember, offers:
   Object.assign(packages, { isInstalling: true, error: null });
   recordImpact(world, member, `apt-started ${offers.map(({ name }) => name).join(' ') || '-'}`);
   writePackageFiles(world, member, packages);
-  schedule(world, INSTALL_MS, { kind: 'apt', member: member.name });
+  schedule(world, world.timing.installMs, { kind: 'apt', member: member.name });
 }
 
 function unpack(world: World, member: SimulatedMember, offer: PackageOffer): void {
@@ -129,17 +131,23 @@ function unpack(world: World, member: SimulatedMember, offer: PackageOffer): voi
   packages.kernels.push({ version: kernel, installedAt: world.state.now, hasInitrd: false, hasZfs: false });
 }
 
-/** Configures the unfinished packages, unless the installation was interrupted. A fault strikes a kernel's script. */
+/** Does nothing if the installation was interrupted. */
 export function finishInstallation(world: World, member: SimulatedMember): void {
   const packages = getPackages(member);
-  if (!packages.isInstalling) return;
-  packages.isInstalling = false;
+  if (packages.isInstalling) Object.assign(packages, { isInstalling: false, error: configurePackages(world, member) });
+}
+
+/** Configures the unfinished packages, and returns dpkg's output if one of them fails. */
+export function configurePackages(world: World, member: SimulatedMember): string | null {
+  const packages = getPackages(member);
+  let failure: string | null = null;
   for (const name of listUnfinished(packages)) {
     const error = buildKernel(member, name);
     if (error === null) delete packages.installed[name]?.isUnfinished;
-    else packages.error = error;
+    failure ??= error;
   }
   writePackageFiles(world, member, packages);
+  return failure;
 }
 
 /** Returns dpkg's output if the package is a kernel whose script fails. */

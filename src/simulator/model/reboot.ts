@@ -66,6 +66,7 @@ export function cutPower(world: World, member: SimulatedMember): void {
 
 function powerOff(world: World, member: SimulatedMember): void {
   member.power = 'off';
+  member.poweredOffAt = world.state.now;
   member.host.timers = [];
   delete member.host.transientUnits;
   interruptInstallation(member);

@@ -38,6 +38,8 @@ export interface Timing {
   readonly copyMs: number;
   /** The time to download a whole snap from the snap store. */
   readonly downloadMs: number;
+  /** The time that apt takes to install a host's updates. */
+  readonly installMs: number;
 }
 
 export const TIMING: Timing = {
@@ -64,4 +66,5 @@ export const TIMING: Timing = {
   outOfDateMs: 30_000,
   copyMs: 3000,
   downloadMs: 2000,
+  installMs: 2000,
 };

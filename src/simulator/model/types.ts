@@ -385,6 +385,7 @@ export interface SimulatedMember extends HasPackaging {
   boots?: number;
   /** When it was last rebooted. */
   bootedAt?: number;
+  poweredOffAt?: number;
 }
 
 export type SimulationEvent =

@@ -1,7 +1,7 @@
 /** Fakes of `dpkg` and `dpkg-query`, which know the host's packages and that of the product. */
 import { getPackaging } from '../../domain/observation/packaging.ts';
 import { getLibraryPath } from '../model/package-files.ts';
-import { compareVersions, getPackages } from '../model/packages.ts';
+import { compareVersions, configurePackages, getPackages } from '../model/packages.ts';
 import { requireBuild } from '../model/world.ts';
 import { type ToolCall, type ToolContext, toolError, toolOutput, type ToolResult } from './tool.ts';
 
@@ -42,11 +42,21 @@ export function dpkgQuery(context: ToolContext, { argv }: ToolCall): ToolResult 
   );
 }
 
-/** `--configure` leaves the unfinished packages to the apt that follows it. */
-export function dpkg(_context: ToolContext, { argv }: ToolCall): ToolResult {
+export function dpkg({ world, member }: ToolContext, { argv }: ToolCall): ToolResult {
   const [action, left = '', relation, right = ''] = argv;
   if (action === '--print-architecture') return toolOutput('amd64\n');
   if (action === '--compare-versions' && relation === 'ge')
     return toolOutput('', '', compareVersions(left, right) < 0 ? 1 : 0);
-  return argv.includes('--configure') ? toolOutput() : toolError('dpkg: not supported by the simulator', 2);
+  if (!argv.includes('--configure')) return toolError('dpkg: not supported by the simulator', 2);
+  const error = configurePackages(world, member);
+  return error === null ? toolOutput() : toolError(error);
+}
+
+/** Runs a kernel's script again, which builds its initrd and its modules. */
+export function dpkgReconfigure({ world, member }: ToolContext, { argv: [name = ''] }: ToolCall): ToolResult {
+  const installed = getPackages(member).installed[name];
+  if (installed === undefined) return toolError(`dpkg-reconfigure: ${name} is not installed`);
+  installed.isUnfinished = true;
+  const error = configurePackages(world, member);
+  return error === null ? toolOutput() : toolError(error);
 }

@@ -4,7 +4,7 @@ import type { ToolCall, ToolReply, Tool, ToolContext } from './tool.ts';
 import { toolError } from './tool.ts';
 import { aptCache, aptGet } from './apt.ts';
 import { curl } from './curl.ts';
-import { dpkg, dpkgQuery } from './dpkg.ts';
+import { dpkg, dpkgQuery, dpkgReconfigure } from './dpkg.ts';
 import { journalctl } from './journalctl.ts';
 import { kill } from './kill.ts';
 import { lxc } from './lxc.ts';
@@ -24,7 +24,13 @@ function incus(context: ToolContext, call: ToolCall): ToolReply {
   return first === 'admin' ? lxd(context, { ...call, argv: passed }) : lxc(context, call);
 }
 
-const PACKAGE_TOOLS = { 'apt-get': aptGet, 'apt-cache': aptCache, dpkg, 'dpkg-query': dpkgQuery };
+const PACKAGE_TOOLS = {
+  'apt-get': aptGet,
+  'apt-cache': aptCache,
+  dpkg,
+  'dpkg-query': dpkgQuery,
+  'dpkg-reconfigure': dpkgReconfigure,
+};
 const COMMON_TOOLS = {
   ...PACKAGE_TOOLS,
   systemctl,

@@ -1,9 +1,12 @@
 /** A team whose hosts have updates, and what the tests ask about those hosts. */
 import { getPackages, offerPackages } from '../../../src/simulator/model/packages.ts';
+import { REBOOT_REQUIRED_FILE } from '../../../src/simulator/model/reboot.ts';
 import type { PackageOffer } from '../../../src/simulator/model/types.ts';
 import { listStagedFiles } from '../../simulator/model-updates.ts';
 import { approve, findNewestRun } from './procedure-requests.ts';
 import { startTeam } from './team.ts';
+
+const MAX_START_S = 60;
 
 /** Each host is offered the same updates. m1 is the leader, so a run takes m2, m3 and then m1. */
 export async function startHosts(offers: readonly PackageOffer[], settings = {}) {
@@ -28,6 +31,23 @@ export async function startHosts(offers: readonly PackageOffer[], settings = {})
     async approve(minutes = 10): Promise<void> {
       await approve(team);
       await team.watch(minutes);
+    },
+    async approveUntilInstalling(name: string): Promise<void> {
+      await approve(team);
+      for (let seconds = 0; !getPackages(site.member(name)).isInstalling; seconds += 1) {
+        if (seconds > MAX_START_S) throw new Error(`apt has not started on ${name}`);
+        await team.wait(1);
+      }
+    },
+    async resume(choice: 'retry' | 'done' = 'retry'): Promise<void> {
+      await team.type(choice === 'done' ? 'Ben' : 'Ada', `resume ${(await findNewestRun(team)).id} ${choice} &`);
+      await team.watch(10);
+    },
+    requireReboot: (name: string): void => site.world.disk(site.member(name)).write(REBOOT_REQUIRED_FILE, ''),
+    afterStep(kind: string, name: string, action: () => void): void {
+      team.failpoints.arm('after-outcome', ({ id, member }) => {
+        if (id.endsWith(kind) && member === name) action();
+      });
     },
   };
 }

@@ -31,6 +31,7 @@ export const REQUESTS = {
   evacuate: { scenario: 'healthy', line: 'evacuate prod m2 --move-instances' },
   restore: { scenario: 'evacuated', line: 'restore prod m3 --move-instances' },
   reboot: { scenario: 'healthy', line: 'reboot prod' },
+  'update-hosts': { scenario: 'updates-pending', line: 'update-hosts prod' },
   resync: { scenario: 'database-damaged', line: 'resync prod m2' },
   'renew-certificate': { scenario: 'certificate-missed', line: 'renew-certificate prod m3' },
   remove: { scenario: 'member-dead', line: 'remove prod m3', confirm: '--confirm-dead m3' },
