@@ -8,7 +8,8 @@ import type { RenderedMessage } from '../../../src/ports/chat.ts';
 import { peekLog } from '../../simulator/model-readers.ts';
 import type { Simulation } from '../../simulator/simulation.ts';
 import type { Service } from './service.ts';
-import { FENCE, Violation } from './truth.ts';
+import { FENCE } from './truth.ts';
+import { Violation } from './violation.ts';
 
 /** The steps that are an operation. If that would be refused, the step must give way to the refusal's advice. */
 const OPERATION_STEPS = new Set(['recover-quorum', 'remove-member']);

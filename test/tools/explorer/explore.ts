@@ -5,7 +5,8 @@ import { Operator } from './operator.ts';
 import { playPlannedWork } from './planned-work.ts';
 import { startService } from './service.ts';
 import { type Action, formatStory, shortenStory, type Story } from './story.ts';
-import { Truth, Violation } from './truth.ts';
+import { Truth } from './truth.ts';
+import { Violation } from './violation.ts';
 import { Users } from './users.ts';
 
 export interface Exploration {
@@ -46,6 +47,17 @@ export async function explore(story: Story): Promise<Exploration> {
     abort: () => operator.abort(),
     'read status': () => operator.readStatus(),
     'paste late': () => operator.pasteLate(),
+    async interruption({ how }) {
+      const members = [service.link.member || 'm1'];
+      if (how === 'kill') return players['kill Lockstep'](null);
+      if (how === 'power cycle') {
+        await players.fault({ fault: 'power loss', members, waitS: 30 });
+        return players.fault({ fault: 'return', members, waitS: 30 });
+      }
+      log(how);
+      service.link.loses = how === 'lost answer' ? 'answer' : 'request';
+      return undefined;
+    },
     'kill Lockstep'() {
       log('Lockstep is killed');
       service.kill();
@@ -64,14 +76,14 @@ export async function explore(story: Story): Promise<Exploration> {
     return {
       violation: advice.violations[0]?.invariant ?? null,
       transcript,
-      reached: [...operator.seen, ...users.seen, `end: ${end}`],
+      reached: [...operator.seen, ...users.seen, ...truth.hosts.seen, `end: ${end}`],
     };
   } catch (error) {
     log(error instanceof Violation ? `VIOLATION ${error.message}` : error.stack);
     return {
       violation: error instanceof Violation ? error.invariant : 'exception',
       transcript,
-      reached: [...operator.seen, ...users.seen],
+      reached: [...operator.seen, ...users.seen, ...truth.hosts.seen],
     };
   } finally {
     await service.close();

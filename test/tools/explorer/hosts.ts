@@ -1,24 +1,38 @@
 /** The simulated cluster of a story, and the faults of its hosts. */
+import { SITE_CHECK_NAMES } from '../../../src/domain/observation/maintenance-facts.ts';
 import { killDaemon } from '../../../src/simulator/model/advance.ts';
 import { isConnected, isPoweredOff } from '../../../src/simulator/model/network.ts';
 import { updateLeader } from '../../../src/simulator/model/raft.ts';
 import { closeLog, listClosedSegments } from '../../../src/simulator/model/raft-log.ts';
-import { powerOn } from '../../../src/simulator/model/reboot.ts';
+import { offerPackages } from '../../../src/simulator/model/packages.ts';
+import { powerOn, REBOOT_REQUIRED_FILE } from '../../../src/simulator/model/reboot.ts';
 import type { SimulatedMember } from '../../../src/simulator/model/types.ts';
 import { bootCluster } from '../../../src/simulator/scenario-actions.ts';
+import { UPDATES } from '../../../src/simulator/update-scenarios.ts';
+import { installSiteCheck } from '../../simulator/model-site-checks.ts';
+import { changeStagedPackages } from '../../simulator/model-updates.ts';
 import { type Simulation, type SimulationOptions, simulate } from '../../simulator/simulation.ts';
-import type { HostFault, Story } from './story.ts';
+import type { HostFault, HostSetup, Story } from './story.ts';
 import { callTool } from '../../simulator/model-probe.ts';
+
+/** An installation or a site check outlasts its first call, so that a fault can come while it runs. */
+const SLOW_STEP_S = 25;
 
 const withoutSsh = new WeakSet<SimulatedMember>();
 
 /** Each member has one instance on shared storage and one on its own disk. */
 export function createHosts(
-  { seed, size, series, hasHealing, yieldsToOldLeader }: Story,
+  { seed, size, series, hasHealing, yieldsToOldLeader, hosts = {} }: Story,
   builds: SimulationOptions = {},
 ): Simulation {
   const product = { incus: { packaging: 'deb-incus' }, '5.21.5': { pair: 'fixed' } }[series] ?? { series };
-  const simulation = simulate({ seed, size, ...product, ...builds, timing: { stopShutdownMs: 540_000 } });
+  const simulation = simulate({
+    seed,
+    size,
+    ...product,
+    ...builds,
+    timing: { stopShutdownMs: 540_000, installMs: SLOW_STEP_S * 1000 },
+  });
   for (const { instances, faults } of simulation.world.state.members) {
     instances[0].devices = { root: { type: 'disk', path: '/', pool: 'remote' } };
     faults.yieldsToOldLeader = yieldsToOldLeader;
@@ -27,8 +41,21 @@ export function createHosts(
   simulation.sql(`INSERT INTO storage_pools (id, name, driver, state) VALUES (2, 'remote', 'ceph', 1);
     INSERT INTO storage_pools_nodes (storage_pool_id, node_id, state) SELECT 2, id, 1 FROM nodes`);
   if (hasHealing) simulation.sql(`INSERT INTO config (key, value) VALUES ('cluster.healing_threshold', '60')`);
+  for (const [name, setup] of Object.entries(hosts)) setUpHost(simulation, simulation.member(name), setup);
   simulation.advanceSeconds(60);
   return simulation;
+}
+
+function setUpHost(simulation: Simulation, member: SimulatedMember, setup: HostSetup): void {
+  const { updates, isRebootRequired, nextApt, siteChecks } = setup;
+  offerPackages(
+    member,
+    updates.flatMap((group) => UPDATES[group]),
+  );
+  member.faults.nextApt = nextApt;
+  if (isRebootRequired) injectFault(simulation, member, 'reboot required');
+  for (const name of siteChecks === undefined ? [] : SITE_CHECK_NAMES)
+    installSiteCheck(simulation.world, member, name, { durationS: SLOW_STEP_S, failsOnce: name === siteChecks });
 }
 
 export function hasSsh(member: SimulatedMember): boolean {
@@ -50,6 +77,8 @@ export function injectFault(simulation: Simulation, member: SimulatedMember, fau
     firewall: () => (faults.firewalled = true),
     'ssh lost': () => withoutSsh.add(member),
     'full disk': () => (faults.freeBytes = 0),
+    'reboot required': () => world.disk(member).write(REBOOT_REQUIRED_FILE, ''),
+    'staged file changed': () => changeStagedPackages(world.disk(member)),
     hang: () => killDaemon(world, member, 'STOP'),
     crash() {
       faults.restartOnFailure = false;

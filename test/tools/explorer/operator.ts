@@ -10,10 +10,11 @@ import { judgeHeadline } from './card-truth.ts';
 import { type AdviceTruth, findData, findLastChoice, listRequests, readCodeBlocks } from './advice-truth.ts';
 import { hasSsh } from './hosts.ts';
 import type { Service } from './service.ts';
-import { demand, FENCE, type Truth, Violation } from './truth.ts';
+import { FENCE, type Truth } from './truth.ts';
+import { demand, Violation } from './violation.ts';
 
-/** JSON has a last resort only in a step's instructions, so that no script runs it. */
-const LAST_RESORT = /(?:recover-quorum|remove) prod(?: m\d)+/g;
+/** JSON has a last resort or a due reboot only in a step's instructions, so that no script runs it. */
+const LAST_RESORT = /(?:recover-quorum|remove) prod(?: m\d)+|reboot prod --needed/g;
 /** The steps that the operator may do by hand although Lockstep offers to. */
 const BY_HAND = new Set(['start-daemon', 'reload-daemon', 'restart-daemon', 'resume-daemon', 'restore-member']);
 /** The findings about a host that the cluster no longer has. The operator retires it, and does not join it again. */
@@ -77,6 +78,7 @@ export class Operator {
     const card = cards.findLast(({ data }) => data?.kind === 'run' && data.run === this.#card.run);
     if (card === undefined) return cards;
     const { run, state, strategy } = card.data;
+    if (state === 'succeeded' && this.#card.state !== state) this.#truth.hosts.checkResult(readText(card));
     if (state !== this.#card.state) this.#unchecked = INTERRUPTED.has(state) ? card : null;
     this.#card = { run, state, text: readText(card), requests: listRequests(card) };
     this.seen.add(`${strategy} ${state}`);
@@ -137,8 +139,9 @@ export class Operator {
     ].join('');
     this.#truth.noteApproval(dead, {
       stopsInstances: stops !== undefined,
-      evacuates: /^(?:evacuate|reboot) /.test(line),
+      evacuates: /^(?:evacuate|reboot|update-hosts) /.test(line),
     });
+    this.#truth.hosts.noteApproval(line);
     await beforeApproval?.();
     this.#card = { run: plan.data.run, state: '', text: '', requests: [] };
     const answers = await this.#type(`approve ${plan.data.run}${confirmation} --no-wait`, 'bob');
@@ -167,7 +170,10 @@ export class Operator {
   async followCard(choice: number, steps: number): Promise<void> {
     await this.#proceed(0);
     const commands = this.#card.requests;
-    if (this.#card.state === 'paused') await this.#type(`resume ${this.#card.run} retry --no-wait`);
+    if (this.#card.state === 'paused') {
+      this.#truth.hosts.noteRetry();
+      await this.#type(`resume ${this.#card.run} retry --no-wait`);
+    }
     if (this.#isRunOpen()) await this.#proceed(steps);
     else if (commands.length > 0) await this.request(commands[choice % commands.length], steps);
   }

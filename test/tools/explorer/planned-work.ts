@@ -10,7 +10,8 @@ import type { Simulation } from '../../simulator/simulation.ts';
 import type { Operator } from './operator.ts';
 import type { Service } from './service.ts';
 import type { PlannedWork } from './story.ts';
-import { demand, type Truth } from './truth.ts';
+import type { Truth } from './truth.ts';
+import { demand } from './violation.ts';
 import type { Users } from './users.ts';
 
 interface Stage {

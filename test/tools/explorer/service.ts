@@ -26,7 +26,8 @@ import { createManualTimers, flushEventLoop } from '../../engine/model/gates.ts'
 import { composeProcess } from '../../engine/model/process.ts';
 import { hasSsh } from './hosts.ts';
 import { TimelineTruth } from './timeline-truth.ts';
-import { type Truth, Violation } from './truth.ts';
+import type { Truth } from './truth.ts';
+import { Violation } from './violation.ts';
 import { judgeMessage, readMembers } from './card-truth.ts';
 import { watchOnce } from '../../../src/app/watch/watch-once.ts';
 import { INITIAL_WATCH_STATE } from '../../../src/domain/watch/watch-state.ts';
@@ -63,6 +64,8 @@ export function startService(simulation: Simulation, truth: Truth, { watchEveryS
   const cards: RenderedMessage[] = [];
   const sleepers = new Set<{ readonly at: number; wake(): void }>();
   const counts = { ids: 0, steps: 0 };
+  /** The member of the last step, and whether the connection breaks before the next request or answer of a step. */
+  const link = { member: '', loses: null as 'request' | 'answer' | null };
   const nextId = (): string => String((counts.ids += 1));
 
   function sleep(ms: number, signal?: AbortSignal): Promise<'elapsed' | 'aborted'> {
@@ -79,6 +82,12 @@ export function startService(simulation: Simulation, truth: Truth, { watchEveryS
     });
   }
 
+  function takeLoss(what: typeof link.loses): boolean {
+    if (link.loses !== what) return false;
+    link.loses = null;
+    return true;
+  }
+
   async function exec(member: SimulatedMember, request: ExecRequest): Promise<ExecOutcome> {
     if (!hasSsh(member)) return { kind: 'unreachable', reason: 'timed out' };
     const { boots } = member;
@@ -88,14 +97,19 @@ export function startService(simulation: Simulation, truth: Truth, { watchEveryS
       while (!condition() && isConnected() && world.state.now < deadline) await sleep(2000);
       return condition();
     };
-    const isStep = request.call.args.mode === undefined && !/-chunk$|^remove-transfers$/.test(request.call.command);
+    const isStep =
+      request.call.args.mode === undefined && !/-chunk$|^remove-transfers$|stage-updates$/.test(request.call.command);
+    if (isStep && takeLoss('request')) return LOST;
     const send = () => callMember(world, member, request, until);
     const outcome = await (isStep ? truth.watchStep(member, request.call, send) : send());
-    if (isStep) counts.steps += 1;
+    if (isStep) {
+      counts.steps += 1;
+      link.member = member.name;
+    }
     await sleep(200);
     // After a kill, the postcondition check makes the step's observation.
     if (isStep || request.call.args.mode === 'check') timeline.noteStep(world.state.now);
-    return isConnected() ? outcome : LOST;
+    return isConnected() && !(isStep && takeLoss('answer')) ? outcome : LOST;
   }
 
   const readEach = (names: readonly string[], read: (member: SimulatedMember) => object, failure: object) =>
@@ -175,11 +189,13 @@ export function startService(simulation: Simulation, truth: Truth, { watchEveryS
       life,
     );
     const leaseClient = makeKillable(locks.of('here'), life);
+    const { offers, stager } = createStagingPorts(() => simulation, transport, timers);
     const composed = composeProcess({
       shared: { store: own, clock, clusters, releases, codeVersion: '0.0.0', ...readers },
       engine: { transport, prober, catalog: LXD_STEP_CATALOG, leaseClient, timers, failpoints: createFailpoints() },
       app: {
-        ...(world.state.channelHead !== null && createStagingPorts(() => simulation, transport, timers)),
+        ...(world.state.channelHead !== null && { offers }),
+        stager,
         prober: createProber({ probe: probeForCommand }),
         timers: { sleep: (ms, signal) => (last.isReplayed ? Promise.resolve('aborted') : timers.sleep(ms, signal)) },
       },
@@ -283,6 +299,7 @@ export function startService(simulation: Simulation, truth: Truth, { watchEveryS
       return runUntil(() => counts.steps >= goal);
     },
     type,
+    link,
     listProbedMembers: () => last.members,
     listProbedCopies: () => last.running,
     probe: () => probeForCommand(clusters[0]),

@@ -1,9 +1,28 @@
 /** A story is a seeded list of faults, writes and operator actions. Every action is valid in every state. */
 import { hash } from 'node:crypto';
 import { inspect, isDeepStrictEqual } from 'node:util';
+import type { SiteCheckName } from '../../../src/domain/observation/maintenance-facts.ts';
+import type { AptFault } from '../../../src/simulator/model/types.ts';
+import type { UPDATES } from '../../../src/simulator/update-scenarios.ts';
 
 const HOST_FAULTS = ['partition', 'firewall', 'ssh lost', 'hang', 'crash', 'damaged log', 'full disk'] as const;
-export type HostFault = (typeof HOST_FAULTS)[number] | 'power loss' | 'return';
+export type HostFault =
+  | (typeof HOST_FAULTS)[number]
+  | 'power loss'
+  | 'return'
+  | 'reboot required'
+  | 'staged file changed';
+
+/** A power cycle hits the member of the last step. */
+export const INTERRUPTIONS = ['kill', 'lost answer', 'lost request', 'power cycle'] as const;
+
+export interface HostSetup {
+  readonly updates: readonly (keyof typeof UPDATES)[];
+  readonly isRebootRequired?: boolean;
+  readonly nextApt?: AptFault;
+  /** The host has both checks, and the named one fails its first call. */
+  readonly siteChecks?: 'pass' | SiteCheckName;
+}
 
 const REQUESTS = [
   'restart prod',
@@ -43,6 +62,7 @@ export type Action =
   | { readonly kind: 'follow status'; readonly usesShell: boolean; readonly steps: number }
   | { readonly kind: 'follow card'; readonly choice: number; readonly steps: number }
   | { readonly kind: 'request'; readonly line: string; readonly steps: number }
+  | { readonly kind: 'interruption'; readonly how: (typeof INTERRUPTIONS)[number] }
   | { readonly kind: 'abort' | 'kill Lockstep' | 'read status' | 'paste late' };
 
 export interface Story {
@@ -59,6 +79,8 @@ export interface Story {
   readonly neverReturning: readonly string[];
   /** Without this, the cluster has no users. */
   readonly users?: Workload;
+  /** A host that is not listed has no updates and no site checks. */
+  readonly hosts?: Readonly<Record<string, HostSetup>>;
   readonly actions: readonly Action[];
 }
 
@@ -81,12 +103,16 @@ export function createRandom(seed: number | string): (below: number) => number {
 /** A `mixed` story draws single actions. An `aftermath` starts with a lost quorum, and draws related actions together. */
 type Genre = 'mixed' | 'aftermath';
 
-/** Adds users to the story of this seed, and in every second one, planned work before its first action. */
+/**
+ * Adds users to the story of this seed. Every fifth one is about the hosts' updates, and half of the others have planned
+ * work before their first action.
+ */
 export function createStory(seed: number): Story {
   const story = createIdleStory(seed);
   const random = createRandom(`workload ${seed}`);
   const pick = <T>(values: readonly T[]): T => values[random(values.length)];
   const users: Workload = { load: pick(['light', 'light', 'never idle']), shutdownTimeoutMin: pick([5, 5, 1, 0]) };
+  if (seed % 5 === 0) return { ...createUpdateStory(story), users };
   const restart = { kind: 'planned work', line: 'restart prod', approvalS: pick([0, 20, 120]) } as const;
   const reboot = { ...restart, line: 'reboot prod --include-new-instances' };
   const fault = {
@@ -95,6 +121,47 @@ export function createStory(seed: number): Story {
   };
   const work = random(2) === 0 ? [pick([restart, reboot, { ...restart, fault }])] : [];
   return { ...story, users, actions: [...work, ...story.actions] };
+}
+
+/** Replaces the story's actions with a host update or a conditional reboot that meets a few faults. */
+function createUpdateStory(story: Story): Story {
+  const random = createRandom(`updates ${story.seed}`);
+  const pick = <T>(values: readonly T[]): T => values[random(values.length)];
+  const sometimes = <T>(values: readonly T[]): T | undefined => (random(3) === 0 ? pick(values) : undefined);
+  const names = Array.from({ length: story.size }, (_, index) => `m${index + 1}`);
+  const createHost = (): HostSetup => ({
+    updates: pick([[], ['withoutReboot'], ['withoutReboot', 'leftOut'], ['library'], ['withoutReboot', 'kernel']]),
+    isRebootRequired: random(4) === 0,
+    nextApt: sometimes(['locked', 'boot-full', 'dkms', 'no-initrd']),
+    siteChecks: sometimes(['pass', 'before-stop', 'after-start']),
+  });
+  const steps = (): number => 1 + random(4 * story.size);
+  const line = pick(['update-hosts prod', 'update-hosts prod --security', 'reboot prod --needed']);
+  const request = (): Action => ({ kind: 'request', line: `${line} --include-new-instances`, steps: steps() });
+  const fault = (kind: HostFault, member: string): Action => ({
+    kind: 'fault',
+    fault: kind,
+    members: [member],
+    waitS: pick([0, 5, 30, 90]),
+  });
+  const disturbances: readonly ((member: string) => readonly Action[])[] = [
+    () => [{ kind: 'interruption', how: pick(INTERRUPTIONS) }],
+    () => [{ kind: 'interruption', how: pick(INTERRUPTIONS) }],
+    (member) => [fault(pick(['power loss', 'partition', 'ssh lost']), member), fault('return', member)],
+    (member) => [fault(pick(['crash', 'hang', 'full disk']), member)],
+    (member) => [fault(pick(['reboot required', 'staged file changed']), member)],
+    () => [{ kind: 'abort' }, request()],
+  ];
+  const disturb = (): readonly Action[] => [
+    ...pick(disturbances)(pick(names)),
+    { kind: 'follow card', choice: 0, steps: steps() },
+  ];
+  return {
+    ...story,
+    neverReturning: [],
+    hosts: Object.fromEntries(names.map((name) => [name, createHost()])),
+    actions: [request(), ...Array.from({ length: 1 + random(4) }, disturb).flat()],
+  };
 }
 
 /** Faults are correlated, as in a rack: most of them hit the same hosts. Each story uses only some kinds. */

@@ -7,7 +7,7 @@ import type { Store } from '../../../src/ports/store.ts';
 import { canWrite } from '../../../src/simulator/model/raft.ts';
 import type { Simulation } from '../../simulator/simulation.ts';
 import { hasSsh, isNoticeable } from './hosts.ts';
-import { demand } from './truth.ts';
+import { demand } from './violation.ts';
 
 /** What was true of the members when a probe read them. */
 interface Snapshot {

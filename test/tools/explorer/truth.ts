@@ -17,20 +17,9 @@ import type { Simulation } from '../../simulator/simulation.ts';
 import { hasSsh, isNoticeable } from './hosts.ts';
 import type { RunState } from '../../../src/domain/run/run.ts';
 import type { Incident } from '../../../src/domain/incident/incident.ts';
+import { HostTruth } from './host-truth.ts';
 import type { Users } from './users.ts';
-
-export class Violation extends Error {
-  readonly invariant: string;
-
-  constructor(invariant: string, detail: string) {
-    super(`${invariant}: ${detail}`);
-    this.invariant = invariant;
-  }
-}
-
-export function demand(holds: boolean, invariant: string, detail: string): void {
-  if (!holds) throw new Violation(invariant, detail);
-}
+import { demand } from './violation.ts';
 
 /** What a pause or an abort must say once a step of this kind has succeeded. */
 const DISCLOSURES: Readonly<Record<string, RegExp>> = {
@@ -90,11 +79,13 @@ export class Truth {
   readonly #users: Users;
   /** When the newest run was approved, if it evacuates members. */
   #evacuatesSince = Infinity;
+  readonly hosts: HostTruth;
 
   constructor(simulation: Simulation, log: (line: string) => void, users: Users) {
     this.#simulation = simulation;
     this.#log = log;
     this.#users = users;
+    this.hosts = new HostTruth(simulation);
   }
 
   get #world() {
@@ -142,13 +133,10 @@ export class Truth {
     this.#evacuatesSince = evacuates ? this.#world.state.now : Infinity;
   }
 
-  async watchStep(
-    member: SimulatedMember,
-    { command }: MemberCall,
-    send: () => Promise<ExecOutcome>,
-  ): Promise<ExecOutcome> {
+  async watchStep(member: SimulatedMember, call: MemberCall, send: () => Promise<ExecOutcome>): Promise<ExecOutcome> {
     const { members } = this.#world.state;
     const { dead, done } = this.#plan;
+    const { command } = call;
     if (['start', 'reload', 'rescue-instances', 'restore', 'evacuate', 'reboot'].includes(command))
       this.#noteStart(command);
     if (['rewrite-raft', 'rescue-instances', 'remove-member'].includes(command))
@@ -159,6 +147,7 @@ export class Truth {
         this.#stopSituations.add(action === 'exec' ? 'stops a member with a session' : 'stops a member with a task');
     }
     const hadCopy = ['reset-database', 'replace-raft-log'].includes(command) && this.#hasCopy();
+    this.hosts.checkStep(member, call);
     const outcome = await send();
     this.#log(`    ${command} on ${member.name}: ${outcome.stdout.toString().trim().split('status=')[1]}`);
     if (outcome.code !== 0) return outcome;
@@ -225,6 +214,7 @@ export class Truth {
     );
     const duplicates = running.filter((name, index) => running.indexOf(name) !== index);
     const impacts = state.members.flatMap((member) => member.impact.splice(0).map(({ event }) => ({ member, event })));
+    for (const { member, event } of impacts) this.hosts.noteImpact(member, event);
     const healed = impacts.filter(({ event }) => event === 'healed').map(({ member }) => member);
     for (const { name } of healed) this.#log(`LXD heals ${name}`);
     // Healing a member that is really down is what the administrator has asked LXD to do.

@@ -9,7 +9,7 @@ import { submitRequest } from '../../../src/simulator/model/user-requests.ts';
 import { getGroup, listRecordedInstances } from '../../../src/simulator/model/world.ts';
 import type { Simulation } from '../../simulator/simulation.ts';
 import { createRandom, type Workload } from './story.ts';
-import { demand } from './truth.ts';
+import { demand } from './violation.ts';
 
 /** A job yields a request or a pause in seconds, and learns whether the request has succeeded. */
 type Job = Generator<UserRequest | number, void, boolean>;
