@@ -132,7 +132,7 @@ export class Operator {
       'false statement',
       `a plan declares ${dead.join()} dead`,
     );
-    const [, stops, orMore] = /stop (\d+) (or more )?instance/.exec(plan.message.actions[0].label) ?? [];
+    const [, stops, orMore] = /stop (?:up to )?(\d+) (or more )?instance/.exec(plan.message.actions[0].label) ?? [];
     const confirmation = [
       dead.length > 0 ? ` --confirm-dead ${dead.join()}` : Number(stops) > 0 ? ` --confirm-stop ${stops}` : '',
       orMore === undefined ? '' : ' --confirm-new-instances',

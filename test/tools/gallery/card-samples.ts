@@ -8,6 +8,7 @@ import { buildProcedureSamples } from './procedure-samples.ts';
 import { buildRebootSamples } from './reboot-samples.ts';
 import { buildRecoverySamples } from './recovery-samples.ts';
 import type { ChatPlatform } from './stage.ts';
+import { buildUpdateSamples } from './update-samples.ts';
 import { buildUpgradeSamples } from './upgrade-samples.ts';
 
 const GROUPS = [
@@ -16,6 +17,7 @@ const GROUPS = [
   'Planning',
   'Running',
   'Upgrading',
+  'Updating hosts',
   'Procedures',
   'Incidents',
   'Reports',
@@ -30,6 +32,7 @@ export async function buildCardSamples(platform: ChatPlatform): Promise<readonly
     ...buildOkToStopSamples(),
     ...(await buildRecoverySamples(platform)),
     ...(await buildUpgradeSamples(platform)),
+    ...(await buildUpdateSamples(platform)),
     ...(await buildRebootSamples(platform)),
     ...(await buildProcedureSamples(platform)),
     ...(await buildIncidentSamples(platform)),

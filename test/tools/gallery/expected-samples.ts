@@ -9,7 +9,7 @@ const TONES: readonly (readonly [RegExp, Tone])[] = [
   [/-succeeded$/, 'good'],
   [/-(?:paused|paused-detail|failed|unsafe)$/, 'danger'],
   [/^(?:plan-break-glass|procedure-(?:unblock-dead-row|remove|recover-quorum)-(?:plan|incident))$/, 'danger'],
-  [/^(?:plan-dry|evacuate-plan|upgrade-(?:staging|approved)|incident-recovering)$|-running$/, 'info'],
+  [/^(?:plan-dry|evacuate-plan|upgrade-approved|incident-recovering)$|-(?:running|staging)$/, 'info'],
   [/^(?:plan|plan-two|incidents)$|-(?:plan|incident)$/, 'warning'],
   [/^status-(?:unreachable|partial|not-root|outdated|unconfigured)$/, 'warning'],
   [/^(?:status-|doctor)|^(?:explanation|cut|hostile|hostile-title|home|members-down|event|alert)$/, 'danger'],

@@ -16,7 +16,10 @@ import { probeModel } from '../../simulator/model-probe.ts';
 import { readMaintenanceFacts, readRaftLog, readRemovalFacts } from '../../simulator/model-readers.ts';
 import { simulate } from '../../simulator/simulation.ts';
 import { aCluster } from '../../support/observation/cluster.ts';
-import { bootCluster } from '../../../src/simulator/scenario-actions.ts';
+import { createStagingPorts } from '../../simulator/model-staging.ts';
+import { callMember } from '../../simulator/model-steps.ts';
+import { createManualTimers } from '../../engine/model/gates.ts';
+import { bootCluster, type Scenario } from '../../../src/simulator/scenario-actions.ts';
 import { hasData, pickSample, type CardSample } from './card-sample.ts';
 import { createStage, type ChatPlatform, type Stage } from './stage.ts';
 
@@ -37,6 +40,7 @@ export const REQUESTS: Readonly<Record<Exclude<RunType, 'upgrade'>, readonly [sc
   evacuate: ['healthy', 'evacuate prod m2 --move-instances'],
   restore: ['evacuated', 'restore prod m3 --move-instances'],
   reboot: ['healthy', 'reboot prod'],
+  'update-hosts': ['updates-pending', 'update-hosts prod --security'],
   resync: ['database-damaged', 'resync prod m2'],
   'renew-certificate': ['certificate-expiring', 'renew-certificate prod'],
   remove: ['member-dead', 'remove prod m3'],
@@ -62,8 +66,11 @@ export async function buildProcedureSamples(platform: ChatPlatform): Promise<rea
 }
 
 export function openScenario(platform: ChatPlatform, name: string, elapsedS = 60): Stage {
-  const scenario = findScenario(name);
-  const simulation = simulate({ from: scenario.from ?? 'higher' });
+  return openStage(platform, findScenario(name), elapsedS);
+}
+
+export function openStage(platform: ChatPlatform, scenario: Scenario, elapsedS = 60): Stage {
+  const simulation = simulate({ from: scenario.from ?? 'higher', size: scenario.size });
   bootCluster(simulation);
   scenario.play(simulation);
   simulation.advanceSeconds(elapsedS);
@@ -75,10 +82,14 @@ export function openScenario(platform: ChatPlatform, name: string, elapsedS = 60
         ...(hasSsh(simulation.member(member)) ? read(simulation.member(member)) : failure),
       })),
     );
+  const exec = ({ member }, request) =>
+    callMember(world, simulation.member(member.name), request, async (condition) => condition());
   return createStage({
     platform,
     realReleases: true,
-    observation: probeModel(simulation, aCluster(), hasSsh),
+    members: simulation.names,
+    observation: probeModel(simulation, aCluster({ members: simulation.names }), hasSsh),
+    staging: { stager: createStagingPorts(() => simulation, { exec }, createManualTimers()).stager },
     raftLogs: {
       read: (_cluster, names) =>
         readEach(names, (one) => ({ log: readRaftLog(world, one) }), { log: { kind: 'unknown', text: 'timed out' } }),
