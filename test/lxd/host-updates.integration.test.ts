@@ -75,6 +75,7 @@ describe.skipIf(!hasProgram('apt-get'))('staging host updates', () => {
     for (const dummy of [
       { name: 'librados2', source: 'ceph' },
       { name: 'libcowsql0', source: 'cowsql' },
+      { name: 'libdqlite1', source: 'dqlite1.17' },
       { name: 'qemu' },
     ]) {
       member.install({ ...dummy, version: '1' });
@@ -95,6 +96,7 @@ describe.skipIf(!hasProgram('apt-get'))('staging host updates', () => {
         ['incus-base', 'cluster', false],
         ['incus-client', 'cluster', false],
         ['libcowsql0', 'cluster', true],
+        ['libdqlite1', 'cluster', true],
         ['librados2', 'cluster', true],
         ['qemu', 'dependent', true],
         ['tzdata', 'held', false],

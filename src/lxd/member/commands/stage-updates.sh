@@ -58,7 +58,7 @@ update_private_lists() {
 # shellcheck disable=SC2046,SC2086 # The options and names are split on purpose.
 select_updates() {
   {
-    printf 'Package: src:/%s/:any\nPin: version *\nPin-Priority: -1\n\n' "$CLUSTER_SOURCES"
+    printf 'Package: %s\nPin: version *\nPin-Priority: -1\n\n' "$(echo "$CLUSTER_SOURCES" | sed 's/[^ ][^ ]*/src:&:any/g')"
     cat "$ROOT/etc/apt/preferences" 2>/dev/null
   } >"$APT_DIR/selection.pref"
   set -- $APT_OPTIONS -o "Dir::Etc::Preferences=$APT_DIR/selection.pref"

@@ -1,7 +1,8 @@
 # Lists what apt would upgrade on this host. It writes nothing, and works while another apt holds the lock.
 
 # The source packages of LXD, Incus, their database libraries, Ceph and OVN. They need an order across the members.
-CLUSTER_SOURCES='^(lxd|incus|cowsql|dqlite[0-9.]*|raft|ceph|ovn|openvswitch)$'
+# These are wildcards, because apt would compile a regular expression in a pin once for every package in its lists.
+CLUSTER_SOURCES='lxd incus cowsql dqlite* raft ceph ovn openvswitch'
 READ_ONLY_APT_OPTIONS='-o Dir::Cache::pkgcache= -o Dir::Cache::srcpkgcache= -o Dir::Log::Planner= -o Debug::NoLocking=1'
 
 # Reads a simulation, and prints NAME FROM VERSION for each package that it installs. FROM is `-` for a new package.
@@ -44,6 +45,7 @@ classify_installations() {
     printf '%s\n\n' "$records" | parse_package_records | sed 's/^/record /'
     echo "$installations" | sed 's/^/install /'
   } | awk -v sources="$CLUSTER_SOURCES" '
+    BEGIN { gsub(/[*]/, ".*", sources); gsub(/ /, "|", sources); sources = "^(" sources ")$" }
     $1 == "security" { is_security[$2] = 1 }
     $1 == "record" && $4 ~ sources { is_cluster[$2] = is_cluster[$2 ":" $3] = 1 }
     $1 == "install" { print $2, $3, $4, ($2 in is_security ? "security" : "other"), ($2 in is_cluster ? "cluster" : "host") }'
