@@ -7,6 +7,7 @@ import {
   getPackageFileName,
   getPackages,
   hashPackageFile,
+  isBuiltFrom,
   listUnfinished,
   listUpgradable,
   selectPackages,
@@ -33,11 +34,12 @@ export function listStagedFiles(disk: MemberDisk): readonly string[] {
 }
 
 export function changeStagedPackages(disk: MemberDisk): void {
-  for (const name of disk.list(ARCHIVES)) disk.write(`${ARCHIVES}/${name}`, 'changed');
+  for (const name of disk.list(ARCHIVES).filter((file) => file.endsWith('.deb')))
+    disk.write(`${ARCHIVES}/${name}`, 'changed');
 }
 
-function isClusterPackage({ name, source = name }: PackageOffer): boolean {
-  return new RegExp(evaluateShell('stage-updates', 'printf %s "$CLUSTER_SOURCES"')).test(source);
+function isClusterPackage(offer: PackageOffer): boolean {
+  return isBuiltFrom(offer, evaluateShell('stage-updates', 'printf %s "$CLUSTER_SOURCES"').split(' '));
 }
 
 function formatAptError(log: string): string {

@@ -60,6 +60,13 @@ export function getPackageFileName({ name, version }: PackageOffer): string {
   return `${name}_${version}_amd64.deb`;
 }
 
+/** A pattern may end in `*`. */
+export function isBuiltFrom({ name, source = name }: PackageOffer, patterns: readonly string[]): boolean {
+  return patterns.some((pattern) =>
+    pattern.endsWith('*') ? source.startsWith(pattern.slice(0, -1)) : source === pattern,
+  );
+}
+
 function isNewer({ installed }: HostPackages, { name, version }: PackageOffer): boolean {
   const current = installed[name];
   return current === undefined || compareVersions(version, current.version) > 0;

@@ -10,6 +10,7 @@ import {
   getPackageFileName,
   getPackages,
   hashPackageFile,
+  isBuiltFrom,
   listUpgradable,
   selectPackages,
   testDpkgLock,
@@ -64,8 +65,8 @@ function readOffers(context: ToolContext, call: AptCall): readonly PackageOffer[
 function readPins({ readFile }: ToolContext, { options }: AptCall): (offer: PackageOffer) => boolean {
   const path = options.get('Dir::Etc::Preferences');
   const preferences = (path === undefined ? null : readFile(path)) ?? '';
-  const forbidden = /^Package: src:\/(.+)\/:any$/m.exec(preferences)?.[1];
-  if (forbidden !== undefined) return ({ name, source = name }) => !new RegExp(forbidden).test(source);
+  const forbidden = preferences.match(/(?<= src:)[^:\s]+/g);
+  if (forbidden !== null) return (offer) => !isBuiltFrom(offer, forbidden);
   if (!preferences.includes('Package: *\n')) return () => true;
   return ({ name, version }) => preferences.includes(`Package: ${name}\nPin: version ${version}\n`);
 }
