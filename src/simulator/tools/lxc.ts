@@ -1,5 +1,6 @@
-/** A fake `lxc` that supports `query`, `start`, `cluster list|evacuate|restore` and setting one configuration key. */
+/** A fake `lxc` that supports `query`, `start`, `exec`, `cluster list|evacuate|restore` and setting one configuration key. */
 import { hasKeys, parseJsonAs } from '../json.ts';
+import { recordImpact } from '../model/world.ts';
 import { mapReply, toolOutput, toolError } from './tool.ts';
 import type { ToolCall, ToolReply, ToolContext, ToolResult } from './tool.ts';
 import { parseToolArgs } from './tool-args.ts';
@@ -9,6 +10,7 @@ import { formatCsv, formatTable } from './format-rows.ts';
 export function lxc(context: ToolContext, call: ToolCall): ToolReply {
   const [subcommand = '', ...rest] = call.argv;
   if (subcommand === 'query') return query(context, call, rest);
+  if (subcommand === 'exec') return exec(context, rest);
   if (subcommand === 'start') return start(context, call, rest);
   if (subcommand === 'cluster' && (rest[0] === 'list' || rest[0] === 'ls')) return clusterList(context, call, rest);
   if (subcommand === 'cluster' && (rest[0] === 'evacuate' || rest[0] === 'restore')) {
@@ -37,6 +39,14 @@ function start(context: ToolContext, call: ToolCall, args: readonly string[]): T
   const [name = ''] = parseToolArgs(args, ['--project']).positional;
   const request = callApi(context, call, 'PUT', `/1.0/instances/${name}/state`, JSON.stringify({ action: 'start' }));
   return awaitOperation(context, call, request);
+}
+
+/** The command is only recorded, and succeeds if the instance runs on this member. */
+function exec({ world, member }: ToolContext, [name = '', ...command]: readonly string[]): ToolResult {
+  if (!member.instances.some((instance) => instance.name === name && instance.pid !== null))
+    return toolError('Error: Instance is not running');
+  recordImpact(world, member, ['exec', name, ...command.filter((word) => word !== '--')].join(' '));
+  return toolOutput();
 }
 
 function awaitOperation(context: ToolContext, call: ToolCall, request: ToolReply): ToolReply {

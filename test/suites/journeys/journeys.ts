@@ -6,6 +6,8 @@ import { type Journey, PLANNING_COMMANDS } from './team.ts';
 
 const [STOP, MOVE] = [/^Stop in place$/, /^Move with disks$/];
 
+const joinTexts = (cards): string => cards.map(({ text }) => text).join('\n');
+
 /** Types the first example of `evacuate`, and answers its question. */
 async function requestEvacuation(team, choice: RegExp) {
   await team.tryExample('evacuate');
@@ -123,7 +125,7 @@ const DECISIONS: readonly Journey[] = [
     async play(team) {
       await team.tryExample('remove');
       const status = await team.status('ben');
-      expect(status.map(({ text }) => text).join('\n')).toMatch(/awaits\s+approval\s+from/);
+      expect(joinTexts(status)).toMatch(/awaits\s+approval\s+from/);
       await team.copy('ben', await team.press('ben', /^Show run$/), 'approve');
     },
   },
@@ -145,6 +147,19 @@ const DECISIONS: readonly Journey[] = [
       await requestEvacuation(team, MOVE);
       await team.approve();
       await team.copy('ada', await team.status(), 'resume');
+    },
+  },
+  {
+    name: 'the monthly job, with a failed installation and its retry',
+    scenario: 'update-fails',
+    runs: ['update-hosts'],
+    async play(team) {
+      await team.tryExample('update-hosts');
+      expect(joinTexts(await team.press('ben', /^Details$/))).toMatch(/libssl3t64\s+3\.0\.13-2/);
+      expect(joinTexts(await team.approve())).toMatch(/module\s+build/);
+      expect(joinTexts(await team.press('ada', /^Retry/))).toMatch(/3\s+hosts\s+updated,\s+2\s+rebooted/);
+      // Neither a reboot nor a repair is left.
+      await team.followStatus();
     },
   },
   {

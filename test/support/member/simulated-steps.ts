@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { text } from 'node:stream/consumers';
+import { buffer, text } from 'node:stream/consumers';
 import { expect, onTestFinished } from 'vitest';
 import type { StepParams } from '../../../src/domain/plan/step-kinds.ts';
 import { buildCheckCall, buildStepCall } from '../../../src/lxd/compile.ts';
@@ -22,15 +22,29 @@ export async function openCluster(scenario: string, series?: Series) {
     rmSync(dir, { recursive: true, force: true });
   });
   const { state } = simulator.world;
-  async function call(member: string, memberCall): Promise<string> {
-    const child = spawnScript(buildLayout(dir), member, `export REHEARSAL_ROOT=1\n${buildCallScript(memberCall)}`);
-    const [output, errors] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'close')]);
+  /** Runs a script on the member as root. */
+  async function run(member: string, script: string) {
+    const child = spawnScript(buildLayout(dir), member, `export REHEARSAL_ROOT=1\n${script}`);
+    const [stdout, errors, [code]] = await Promise.all([
+      buffer(child.stdout),
+      text(child.stderr),
+      once(child, 'close'),
+    ]);
     expect(errors).toBe('');
-    return output.trim().replace(/^lockstep-result \S+ status=/, '');
+    return { stdout, code };
+  }
+  async function call(member: string, memberCall): Promise<string> {
+    const { stdout } = await run(member, buildCallScript(memberCall));
+    return stdout
+      .toString()
+      .trim()
+      .replace(/^lockstep-result \S+ status=/, '');
   }
   const send = (member: string, step: StepParams) => call(member, buildStepCall({ call: step, timeoutMs: 120_000 }));
   const check = (member: string, step: StepParams) => call(member, buildCheckCall({ call: step }));
   return {
+    world: simulator.world,
+    run,
     send,
     check,
     listEvacuationModes: () =>
