@@ -43,6 +43,15 @@ groups:
           description: "For the finding and the next step, run `lockstep status {{ $labels.cluster }}` on the Lockstep host."
           runbook: docs/operation.md#alerts
 
+      - alert: LockstepSecurityUpdatesWaiting
+        expr: time() - lockstep_security_updates_since_timestamp_seconds > 7 * 86400 and on (instance, cluster) lockstep_watch_period_seconds > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "A security update has been pending on {{ $labels.member }} of {{ $labels.cluster }} for over 7 days"
+          description: "To install it, run `/lxd update-hosts {{ $labels.cluster }} --security` in chat."
+          runbook: docs/operation.md#alerts
+
       - alert: LockstepNotLooking
         expr: time() - lockstep_last_probe_timestamp_seconds > 10 * lockstep_watch_period_seconds + 300
         for: 5m

@@ -50,6 +50,9 @@ import { recordProbeIfPossible } from './app/problems/record-probe.ts';
 import { COMMANDS } from '../commands/index.ts';
 import { toStepSample } from './app/problems/metric-samples.ts';
 import { recordWebhookResult } from './app/watch/webhook-health.ts';
+import { createHostUpdatesTracker, withHostUpdates } from './app/status/host-updates-tracker.ts';
+import { createDatabaseStorage } from './app/status/stored-host-updates.ts';
+import { createHostUpdatesReader } from './probe/host-updates-reader.ts';
 
 export interface LockstepOptions {
   readonly clusters: readonly ClusterConfig[];
@@ -93,6 +96,9 @@ export interface Lockstep {
   stop(): Promise<void>;
 }
 
+/** apt needs about 2 s. A slower host's count is in the next `status`. */
+const HOST_UPDATES_WAIT_MS = 5_000;
+
 export async function createLockstep(options: LockstepOptions): Promise<Result<Lockstep, Problem>> {
   const { log, dataDir, command, codeVersion } = options;
   const clock = createClock();
@@ -111,8 +117,18 @@ export async function createLockstep(options: LockstepOptions): Promise<Result<L
   const leaseClient = createLeaseClient({ transport, clock, timers, installation });
   const probeOptions = { releases: releaseTable, patterns: logPatterns, installation };
   const deadDeps = { store, releases: releaseTable, log };
+  const hostUpdates = createHostUpdatesTracker({
+    store,
+    clock,
+    timers,
+    log,
+    reader: createHostUpdatesReader({ connect, ids }),
+    storage: createDatabaseStorage(store),
+    maxWaitMs: HOST_UPDATES_WAIT_MS,
+  });
+  const memberProber = createProber({ transport, clock, ids, log, ...probeOptions });
   const prober = createSharedProber({
-    prober: withRunHistory(createProber({ transport, clock, ids, log, ...probeOptions }), deadDeps),
+    prober: withHostUpdates(withRunHistory(memberProber, deadDeps), hostUpdates),
     clock,
     loadRunChangeTime: (name) => findRunChangeTime(store, name),
   });
@@ -169,6 +185,7 @@ export async function createLockstep(options: LockstepOptions): Promise<Result<L
     raftLogs,
     ownHost: { hostname: getHostName(), bootId: readBootId() },
     offers: createUpdateReader({ connect, ids }),
+    hostUpdates,
     reader: createMemberReader({ connect, ids }),
     stager,
     lockHolders: leaseClient,
@@ -255,6 +272,7 @@ function assemble({ deps, store, runner, stager, outbox, transport, timers, orph
         await Promise.all([runner.stop(), withTimeout(timers, CLEANUP_TIMEOUT_MS, cleanup).then(() => stager.close())]);
         await withTimeout(timers, OUTBOX_DRAIN_TIMEOUT_MS, outbox.idle());
         await withTimeout(timers, DELIVERY_TIMEOUT_MS, outbox.stop());
+        await deps.hostUpdates?.close();
         await transport.close();
         await store.close();
       })();

@@ -17,6 +17,7 @@ import { REBOOT_FORECASTS } from '../domain/plan/planned-instances.ts';
 import { RUN_STATES, STEP_STATES } from '../domain/run/run.ts';
 import { TIMELINE_KINDS } from '../domain/timeline/timeline.ts';
 import { MEMBER_STATES } from '../domain/cluster/member-state.ts';
+import { UNKNOWN_UPDATES_REASONS } from '../domain/host-updates/summary.ts';
 
 export const text = z.string().min(1);
 export const timestamp = z
@@ -85,6 +86,24 @@ const remediation = z
   )
   .meta({ id: 'Remediation' });
 
+const updateCount = z
+  .strictObject({ total: count.describe('Includes the security updates.'), security: count })
+  .meta({ id: 'UpdateCount' });
+
+const hostUpdates = z.strictObject({
+  member: text,
+  updates: z
+    .strictObject({ host: updateCount, cluster: updateCount, held: updateCount })
+    .nullable()
+    .describe('Null if unknown. update-hosts installs those in host, and leaves out the others.'),
+  updatesUnknown: z.enum(UNKNOWN_UPDATES_REASONS).nullable().describe('Why updates is null.'),
+  listsDate: timestamp.nullable().describe("The date of the host's package lists of the security suite."),
+  securityUpdatesSince: timestamp.nullable().describe('When Lockstep first saw the oldest security update that waits.'),
+  needsReboot: z.boolean().nullable().describe('Whether a reboot is due.'),
+  rebootDueSince: timestamp.nullable(),
+  outdatedServices: names.describe('The services that run a replaced library or program.'),
+});
+
 const status = z.strictObject({
   kind: z.literal('status'),
   cluster: text,
@@ -109,6 +128,7 @@ const status = z.strictObject({
       instances: count.nullable(),
     }),
   ),
+  hosts: z.array(hostUpdates).describe('The pending updates of each member.'),
   checks,
   remediation,
   unchecked: z

@@ -6,6 +6,7 @@
  * gain a new one. They have no `timeout` either, which would cost a process and, in some shells, a file on disk. Each
  * command that they run on the member has its own time limit.
  */
+import type { ReadingExtent } from '../domain/host-updates/readings.ts';
 import type { MemberCall } from '../domain/plan/member-call.ts';
 import { buildCall } from './call.ts';
 
@@ -49,6 +50,17 @@ export function buildCheckUpdatesCall(nonce: string): MemberCall {
 /** Builds the call that lists the revision in each channel (`snap info lxd`). */
 export function buildListChannelsCall(nonce: string): MemberCall {
   return buildCall('list-channels', { nonce: requireNonce(nonce) });
+}
+
+export const PENDING_UPDATES_TIMEOUT_S = 30;
+
+/** Only for a member whose probe has reported apt's state. Unlike the others, it has one time limit for all its work. */
+export function buildPendingUpdatesCall(nonce: string, extent: ReadingExtent): MemberCall {
+  return buildCall('pending-updates', {
+    nonce: requireNonce(nonce),
+    'services-only': extent === 'services' ? 'yes' : undefined,
+    timeout: PENDING_UPDATES_TIMEOUT_S,
+  });
 }
 
 /** Throws on an invalid nonce, which is a bug in the caller. */

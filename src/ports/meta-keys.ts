@@ -45,6 +45,8 @@ export const META_KEYS = {
   watchSetting: (cluster: ClusterName) => `watch-setting:${cluster}`,
   /** The last answers of the snap store about available updates. */
   updateChecks: (cluster: ClusterName) => `offers:${cluster}`,
+  /** The last readings of the hosts' pending updates. */
+  hostUpdates: (cluster: ClusterName) => `host-updates:${cluster}`,
   /** When the snap files staged on the members are due for cleanup (ms). */
   stagedUntil: (cluster: ClusterName) => `staged:${cluster}`,
   /** The chat location of the card that shows the progress of staging a snap. */

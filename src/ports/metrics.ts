@@ -7,6 +7,7 @@ import type { Severity } from '../domain/finding/finding.ts';
 import type { ClusterName, MemberName } from '../domain/common/ids.ts';
 import type { StepState } from '../domain/run/run.ts';
 import type { MemberState } from '../domain/cluster/member-state.ts';
+import type { HostUpdates } from '../domain/host-updates/summary.ts';
 
 /** The result of one cluster probe. */
 export interface ProbeMetrics {
@@ -22,6 +23,7 @@ export interface ProbeMetrics {
   readonly isHealthy: boolean;
   readonly members: readonly { readonly member: MemberName; readonly state: MemberState }[];
   readonly findings: readonly { readonly kind: FindingKind; readonly severity: Severity }[];
+  readonly hosts: readonly HostUpdates[];
 }
 
 /** A step on one member, recorded once its outcome is known. */

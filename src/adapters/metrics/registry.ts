@@ -7,6 +7,7 @@ import { RUN_TYPES, type RunType } from '../../domain/common/operation-names.ts'
 import type { Platform } from '../../domain/common/person.ts';
 import { isRunInProgress, isEnded, RUN_STATES, type RunState } from '../../domain/run/run.ts';
 import { MEMBER_STATES } from '../../domain/cluster/member-state.ts';
+import type { HostUpdates } from '../../domain/host-updates/summary.ts';
 import type { AlertMetrics, ProbeMetrics, Metrics } from '../../ports/metrics.ts';
 
 /** Values that are collected on each scrape instead of being stored. */
@@ -62,6 +63,39 @@ export function createRegistry(version: string): MetricsRegistry {
   const findings = gauge('findings', 'Number of findings that no probe has seen end', 'cluster', 'kind', 'severity');
   const alerts = gauge('alerts', 'Number of findings that monitoring alerts on', 'cluster', 'kind', 'severity');
   const silenced = gauge('alerts_silenced', 'Whether the cluster is muted, or a run accounts for its state', 'cluster');
+  const updates = gauge(
+    'pending_updates',
+    'Number of pending package updates; absent if it is unknown',
+    'cluster',
+    'member',
+    'scope',
+  );
+  const securityUpdates = gauge(
+    'pending_security_updates',
+    'Number of the pending updates that are security updates',
+    'cluster',
+    'member',
+    'scope',
+  );
+  const unknownUpdates = gauge(
+    'pending_updates_unknown',
+    'Why the pending updates are unknown; the value is always 1',
+    'cluster',
+    'member',
+    'reason',
+  );
+  const securitySince = gauge(
+    'security_updates_since_timestamp_seconds',
+    'Unix time at which the oldest pending security update was first seen',
+    'cluster',
+    'member',
+  );
+  const rebootSince = gauge(
+    'reboot_due_since_timestamp_seconds',
+    'Unix time since which a reboot has been due',
+    'cluster',
+    'member',
+  );
   const lastProbeAt = gauge('last_probe_timestamp_seconds', 'Unix time at which the last probe finished', 'cluster');
   const lastProbeDuration = gauge('last_probe_duration_seconds', 'Duration of the last probe', 'cluster');
   const lastCompleteProbeAt = gauge(
@@ -104,6 +138,11 @@ export function createRegistry(version: string): MetricsRegistry {
     findings,
     alerts,
     silenced,
+    updates,
+    securityUpdates,
+    unknownUpdates,
+    securitySince,
+    rebootSince,
     lastProbeAt,
     lastProbeDuration,
     lastCompleteProbeAt,
@@ -125,6 +164,21 @@ export function createRegistry(version: string): MetricsRegistry {
       for (const state of MEMBER_STATES) member.set({ cluster, member: name, state }, state === currentState ? 1 : 0);
     }
     for (const { kind, severity } of probe.findings) findings.inc({ cluster, kind, severity });
+    for (const host of probe.hosts) if (configured.includes(host.member)) setHostGauges(cluster, host, probe.endedAt);
+  }
+
+  function setHostGauges(cluster: string, { pending, ...host }: HostUpdates, probedAt: number): void {
+    const labels = { cluster, member: host.member };
+    if (host.securitySince !== null) securitySince.set(labels, host.securitySince / 1000);
+    if (host.isRebootDue === true) rebootSince.set(labels, (host.rebootDueSince ?? probedAt) / 1000);
+    if (pending.kind === 'unknown') {
+      unknownUpdates.set({ ...labels, reason: pending.reason }, 1);
+      return;
+    }
+    for (const [scope, { total, security }] of Object.entries(pending.counts)) {
+      updates.set({ ...labels, scope }, total);
+      securityUpdates.set({ ...labels, scope }, security);
+    }
   }
 
   function updateGauges(data: ScrapeData): void {

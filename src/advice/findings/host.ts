@@ -5,6 +5,7 @@ import { formatBootHazard, listBootRepairs } from '../../text/next-boot.ts';
 import { buildPart, draftFix, draftManual, draftRestart, withTypedCommand } from '../shared/step-drafts.ts';
 import { formatReported, inflect, joinSentences, listTruncated } from '../../text/grammar.ts';
 import { formatInstances } from '../../text/stop-gate.ts';
+import { formatElapsed } from '../../text/time.ts';
 import type { AdviceTable } from '../shared/advice-table.ts';
 import { draftAddressRepair, draftNameRepair } from '../shared/broken-links.ts';
 import { formatClockDistance, nameInstances } from '../shared/phrases.ts';
@@ -14,6 +15,15 @@ const BOOT_HAZARD_DETAILS: Readonly<Record<BootHazard['kind'], string>> = {
   'initrd-missing': 'its next kernel has no initrd',
   'zfs-tools-missing': 'the snap has no ZFS tools for its next kernel',
 };
+
+function describeRebootDetails(services: readonly string[], dueForMs: number | undefined): { details?: string } {
+  const names = listTruncated(services.map(formatReported));
+  const details = [
+    ...(dueForMs === undefined ? [] : [`it has been due for ${formatElapsed(dueForMs)}`]),
+    ...(services.length === 0 ? [] : [`${names} still ${inflect(services.length, 'runs', 'run')} replaced libraries`]),
+  ];
+  return details.length === 0 ? {} : { details: details.join(', and ') };
+}
 
 export const HOST_ADVICE: AdviceTable<keyof HostParams> = {
   'clock-skew': {
@@ -101,12 +111,14 @@ export const HOST_ADVICE: AdviceTable<keyof HostParams> = {
     },
   },
   'reboot-due': {
-    describe: ({ members, says: { kernels = [], isFlagged = false } }, pkg) => ({
+    describe: ({ members, says: { kernels = [], isFlagged = false, services = [], dueForMs } }, pkg) => ({
       name: `A reboot is due on ${listTruncated(members)}`,
+      ...describeRebootDetails(services, dueForMs),
       cause: joinSentences(
         kernels.length === 0 ? null : `Kernel ${listTruncated(kernels)} was installed after the last boot.`,
         isFlagged ? 'A package update has created /var/run/reboot-required.' : null,
-        kernels.length > 0 || isFlagged
+        services.length === 0 ? null : 'A service loads the updated files only when it starts again.',
+        kernels.length > 0 || isFlagged || services.length > 0
           ? null
           : 'A snap change takes effect at the next boot, usually because it installed a new kernel.',
         `This does not block ${pkg.product} or a recovery. A reboot interrupts the instances on ${inflect(members.length, 'that member', 'those members')}.`,

@@ -51,6 +51,16 @@ export interface UpdateReader {
   channels(cluster: ClusterConfig, member: Member, stopping: AbortSignal): Promise<readonly ChannelHead[]>;
 }
 
+export interface HostUpdatesTracker {
+  /** Adds the readings that exist, and asks no member. */
+  addReadings(observation: ClusterObservation): Promise<ClusterObservation>;
+  /** Reads the hosts that are due, and adds what arrives in time. Returns the same object if it asks none. */
+  renew(cluster: ClusterConfig, observation: ClusterObservation): Promise<ClusterObservation>;
+  renewInBackground(cluster: ClusterConfig, observation: ClusterObservation): void;
+  /** Cancels the readings in progress. */
+  close(): Promise<void>;
+}
+
 /** Controls the runs that this process executes. */
 export interface RunControl {
   /** Starts executing an approved run in the background. */
@@ -91,6 +101,8 @@ export interface AppDeps {
   readonly ownHost?: OwnHost;
   /** Absent if this process does not check for available updates. */
   readonly offers?: UpdateReader;
+  /** Absent if this process does not read the hosts' pending updates. */
+  readonly hostUpdates?: HostUpdatesTracker;
   /** Absent if this process reads no lists or logs from the members. */
   readonly reader?: MemberReader;
   /** Absent if this process does not perform upgrades. */

@@ -7,6 +7,7 @@ import type { StepChange } from '../../ports/store.ts';
 import { groupBy } from '../../domain/common/group-by.ts';
 import type { OpenProblem, ProblemRecord } from '../../domain/problems/record.ts';
 import type { MemberStateSnapshot } from './member-states.ts';
+import { listHostUpdates } from '../../domain/host-updates/summary.ts';
 
 export function toProbeSample(
   observation: ClusterObservation,
@@ -21,6 +22,7 @@ export function toProbeSample(
     isHealthy: record.periods.at(-1)?.health === 'healthy',
     members: observation.members.map(({ member }) => ({ member, state: states[member] ?? 'unknown' })),
     findings: toFindingSamples(record.problems),
+    hosts: listHostUpdates(observation),
   };
 }
 

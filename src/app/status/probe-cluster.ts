@@ -17,6 +17,8 @@ export interface ProbePolicy {
   /** No further probe starts once this much time has passed since the first one began. */
   readonly retryWithinMs: number;
   readonly isInconclusive: (result: ProbeResult) => boolean | Promise<boolean>;
+  /** Also read the pending updates of the hosts whose last reading is outdated. */
+  readonly renewsHostUpdates?: boolean;
 }
 
 export interface ProbeListener {
@@ -37,6 +39,8 @@ export const REPORT_POLICY: ProbePolicy = {
   retryWithinMs: 20_000,
   isInconclusive: isProbeIncomplete,
 };
+
+export const STATUS_POLICY: ProbePolicy = { ...REPORT_POLICY, renewsHostUpdates: true };
 
 /**
  * Returns the probe policy for commands that create a plan. `refusalCodes` must return the planner's reasons for
@@ -60,12 +64,13 @@ export function planningPolicy(
 export async function probeCluster(
   { deps, detached }: CommandContext,
   cluster: ClusterConfig,
-  { timeoutMs, maxAttempts, retryWithinMs, isInconclusive }: ProbePolicy,
+  { timeoutMs, maxAttempts, retryWithinMs, isInconclusive, renewsHostUpdates = false }: ProbePolicy,
   { onMember = () => undefined, onRetry }: ProbeListener = {},
 ): Promise<ProbeResult & { readonly diagnosis: Triage }> {
   const deadline = deps.clock.monotonicMs() + retryWithinMs;
   for (let attempt = 1; ; attempt += 1) {
-    const observation = await deps.prober.probe(cluster, { timeoutMs, onMember });
+    const probed = await deps.prober.probe(cluster, { timeoutMs, onMember });
+    const observation = renewsHostUpdates ? ((await deps.hostUpdates?.renew(cluster, probed)) ?? probed) : probed;
     const result = { observation, diagnosis: diagnoseOnce(deps, observation) };
     const mayRetry = attempt < maxAttempts && deps.clock.monotonicMs() < deadline;
     if (!mayRetry || !(await isInconclusive(result))) return result;

@@ -28,10 +28,12 @@ import { loadRecord } from '../problems/stored-record.ts';
 import { buildReportedTriage } from '../../advice/adapt-advice.ts';
 import { listOfferedWarnings } from '../../domain/problems/acceptance.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
+import { listHostUpdates } from '../../domain/host-updates/summary.ts';
+import { STATUS_POLICY } from './probe-cluster.ts';
 
 /** Probes the clusters concurrently and posts their cards in configuration order. */
 export async function showStatus(ctx: CommandContext, name: string | null, sinceMs: number | null): Promise<void> {
-  const inspections = selectClusters(ctx, name).map((cluster) => inspectCluster(ctx, cluster));
+  const inspections = selectClusters(ctx, name).map((cluster) => inspectCluster(ctx, cluster, STATUS_POLICY));
   await Promise.allSettled(inspections);
   for (const inspection of inspections) await postStatus(ctx, await inspection, sinceMs);
 }
@@ -41,12 +43,14 @@ async function postStatus(ctx: CommandContext, inspection: ClusterInspection, si
   const { tokenKey } = ctx.deps;
   const run = await findActiveRun(ctx, inspection.cluster);
   const diagnosis = buildReportedTriage({ ...inspection, releases: ctx.deps.releases }, run);
+  const hosts = listHostUpdates(inspection.observation);
   const root = await inspection.answer({
     message: statusMessage({
       cluster: cluster.name,
       description: cluster.description,
       diagnosis,
       impact: assessImpact(inspection.observation, inspection.diagnosis),
+      ...(inspection.observation.hostUpdates && { hosts }),
       at: inspection.observation.endedAt,
       tookMs: inspection.tookMs,
       run,
@@ -57,7 +61,7 @@ async function postStatus(ctx: CommandContext, inspection: ClusterInspection, si
           : buildAcceptActions(tokenKey, cluster.name, listOfferedWarnings(diagnosis))),
       ],
     }),
-    data: statusData(cluster.name, diagnosis),
+    data: statusData(cluster.name, diagnosis, hosts),
   });
   const thread = ctx.address.thread ?? root;
   if (sinceMs !== null)
@@ -73,7 +77,7 @@ async function postStatus(ctx: CommandContext, inspection: ClusterInspection, si
 }
 
 export async function explain(ctx: CommandContext, name: string | null): Promise<void> {
-  const inspections = selectClusters(ctx, name).map((cluster) => inspectCluster(ctx, cluster));
+  const inspections = selectClusters(ctx, name).map((cluster) => inspectCluster(ctx, cluster, STATUS_POLICY));
   await Promise.allSettled(inspections);
   for (const pending of inspections) {
     const inspection = await pending;

@@ -1,6 +1,6 @@
 /** Implements `status` for several clusters in a chat: one card, which fills in as the clusters answer. */
 import pLimit from 'p-limit';
-import { probeCluster, REPORT_POLICY } from '../status/probe-cluster.ts';
+import { probeCluster, STATUS_POLICY } from '../status/probe-cluster.ts';
 import {
   toOverviewRow,
   toFailedRow,
@@ -24,6 +24,7 @@ import { assessImpact } from '../../domain/problems/instances.ts';
 import { showStatus, buildHistoryMessage } from '../status/status-command.ts';
 import { selectClusters } from '../context/cluster-lookup.ts';
 import { saveThreadSubject, SEVERAL_CLUSTERS } from '../routing/resolve-place.ts';
+import { listHostUpdates } from '../../domain/host-updates/summary.ts';
 
 const CONCURRENCY = 8;
 /** A probe that takes longer is waiting for a host, and lets the next one start. */
@@ -117,7 +118,7 @@ async function loadRow(ctx: CommandContext, cluster: ClusterConfig): Promise<Ove
 
 async function summarize(ctx: CommandContext, cluster: ClusterConfig): Promise<ClusterSummary> {
   const { store, releases, clock, chats } = ctx.deps;
-  const probed = await probeCluster(ctx, cluster, REPORT_POLICY);
+  const probed = await probeCluster(ctx, cluster, STATUS_POLICY);
   await recordOnce(ctx.deps, cluster, probed);
   const updateChecks = parseUpdateState(await store.getMeta(META_KEYS.updateChecks(cluster.name)));
   const setting = await findWatchSetting(store, cluster.name);
@@ -128,6 +129,7 @@ async function summarize(ctx: CommandContext, cluster: ClusterConfig): Promise<C
     incident: await store.findOpenIncident(cluster.name),
     run: await findActiveRun(ctx, cluster),
     updates: listUpdateFindings({ ...probed, updateChecks, releases }).map(({ finding }) => finding),
+    hosts: probed.observation.hostUpdates === undefined ? [] : listHostUpdates(probed.observation),
     alerts: getWatchPeriod(cluster, setting, getWatchScope(chats)) === null ? 'off' : alerts,
   };
 }

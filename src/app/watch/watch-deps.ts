@@ -11,6 +11,7 @@ export type WatchDeps = Pick<
   | 'log'
   | 'prober'
   | 'offers'
+  | 'hostUpdates'
   | 'reader'
   | 'releases'
   | 'outbox'

@@ -136,6 +136,7 @@ async function runPass(
     if (hasAlert) await postIncidentLog(deps, cluster, diagnosis, stopping);
     // Do not query the members for updates while a run is executing on them.
     if (!conditions.awaitsRun) updateChecker?.check(cluster, observation);
+    deps.hostUpdates?.renewInBackground(cluster, observation);
     const writtenAt = await saveState(deps, cluster.name, before, state);
     return { state, writtenAt, again, failure: await noteRecorded(deps, cluster, before.failure) };
   } catch (error) {

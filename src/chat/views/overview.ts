@@ -20,6 +20,8 @@ import type { Triage } from '../../domain/remediation/triage.ts';
 import type { ActiveRun } from '../../domain/plan/actions.ts';
 import type { InstanceImpact } from '../../domain/cluster/impact.ts';
 import { clockTime } from '../../text/time.ts';
+import type { HostUpdates } from '../../domain/host-updates/summary.ts';
+import { listUpdatesRemarks } from '../../messages/cards/host-updates.ts';
 
 export interface ClusterSummary {
   readonly diagnosis: Triage;
@@ -27,6 +29,7 @@ export interface ClusterSummary {
   readonly incident: Incident | null;
   readonly run: ActiveRun | null;
   readonly updates: readonly Finding[];
+  readonly hosts: readonly HostUpdates[];
   readonly alerts: 'on' | 'off' | 'muted';
 }
 
@@ -54,16 +57,17 @@ const MAX_ROWS = 15;
 
 export function toOverviewRow(
   cluster: string,
-  { diagnosis, impact, incident, run, updates, alerts }: ClusterSummary,
+  { diagnosis, impact, incident, run, updates, hosts, alerts }: ClusterSummary,
 ): OverviewRow {
   const health = assessHealth(diagnosis);
+  const hostUpdates = listUpdatesRemarks(hosts);
   const work = [...updates, ...diagnosis.findings].flatMap(({ kind, says, members }) => {
     if (kind === 'newer-in-channel') return says.wasRolledBack === true ? [] : OVERVIEW_CARD.update(says.release);
     if (kind === 'work-undone' && says.of === 'hold') return OVERVIEW_CARD.held(members);
-    return kind === 'reboot-due' ? OVERVIEW_CARD.reboot(members) : [];
+    return kind === 'reboot-due' ? OVERVIEW_CARD.reboot(members, says.dueForMs) : [];
   });
   const isWaiting = incident !== null || run?.isPaused === true || run?.waitsFor?.kind === 'approval';
-  const planned = work.length > 0 || run !== null ? 'later' : 'none';
+  const planned = work.length + hostUpdates.pending.length > 0 || run !== null ? 'later' : 'none';
   const remarks = [
     ...(health === 'ok' ? [] : listProblems(diagnosis)),
     health === 'ok' || impact.down.count === 0 ? null : OVERVIEW_CARD.instancesDown(impact.down.count),
@@ -71,6 +75,8 @@ export function toOverviewRow(
     incident && OVERVIEW_CARD.incident(incident),
     run && OVERVIEW_CARD.run(run),
     ...work,
+    ...hostUpdates.pending,
+    ...hostUpdates.unknown,
     ...(diagnosis.unchecked ?? []).map(({ source }) => OVERVIEW_CARD.unchecked(source)),
     alerts === 'on' ? null : OVERVIEW_CARD.alerts(alerts),
   ];

@@ -34,12 +34,16 @@ import { getPackaging, type Packaging } from '../../domain/observation/packaging
 import { findUnexplainedStops } from '../../domain/diagnosis/shared/unread-sources.ts';
 import { listAccepted, listUnaccepted } from '../../domain/problems/acceptance.ts';
 import { ACCEPTANCE_TEXT } from '../../messages/acceptance.ts';
+import type { HostUpdates } from '../../domain/host-updates/summary.ts';
+import { hostUpdatesBlocks, hostUpdatesData } from './host-updates.ts';
 
 export interface StatusView {
   readonly cluster: string;
   readonly description: string | null;
   readonly diagnosis: Triage;
   readonly impact: InstanceImpact;
+  /** Absent if this process does not read pending updates. */
+  readonly hosts?: readonly HostUpdates[];
   /** When the probe ended, in ms since the epoch. */
   readonly at: number;
   readonly tookMs: number;
@@ -47,7 +51,7 @@ export interface StatusView {
   readonly actions: readonly Action[];
 }
 
-export function statusData(cluster: string, diagnosis: Triage): StatusData {
+export function statusData(cluster: string, diagnosis: Triage, hosts: readonly HostUpdates[] = []): StatusData {
   const pkg = getPackaging(diagnosis);
   const { rows } = diagnosis;
   return {
@@ -65,6 +69,7 @@ export function statusData(cluster: string, diagnosis: Triage): StatusData {
     }),
     rows: rows === null ? null : { source: rows.source, member: rows.member, at: isoTime(rows.at) },
     members: diagnosis.members.map(memberData),
+    hosts: hosts.map(hostUpdatesData),
     checks: checksData(diagnosis.checks),
     remediation: remediationData(diagnosis.remediation, pkg),
     ...(diagnosis.unchecked && { unchecked: diagnosis.unchecked.map(({ source }) => source) }),
@@ -104,10 +109,16 @@ export function statusMessage(view: StatusView): Message {
       ...adviceBlocks(diagnosis, run, pkg),
       ...acceptedBlocks(diagnosis),
       ...(diagnosis.unchecked ?? []).map((source) => note(formatUnchecked(source))),
+      ...updatesBlocks(view),
       footerNote(view, findingList),
     ],
     actions,
   );
+}
+
+/** The card of an outage has no room for them. */
+function updatesBlocks({ cluster, diagnosis, hosts = [], at }: StatusView): readonly Block[] {
+  return getDiagnosisTone(diagnosis) === 'danger' ? [] : hostUpdatesBlocks(cluster, hosts, getPackaging(diagnosis), at);
 }
 
 const MAX_ACCEPTED = 3;

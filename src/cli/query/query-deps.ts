@@ -23,6 +23,10 @@ import type { MemberReader } from '../../probe/member-reader.ts';
 import { type BinaryCache, createProber, type MemberAnswer } from '../../probe/prober.ts';
 import { createFileBinaryCache } from './binary-cache.ts';
 import { readVersion } from '../shared/installation.ts';
+import { createHostUpdatesTracker, withHostUpdates } from '../../app/status/host-updates-tracker.ts';
+import { createDatabaseStorage } from '../../app/status/stored-host-updates.ts';
+import { createHostUpdatesReader } from '../../probe/host-updates-reader.ts';
+import { createCachedStorage } from './host-updates-cache.ts';
 
 export interface QueryDeps {
   readonly deps: AppDeps;
@@ -31,6 +35,9 @@ export interface QueryDeps {
   /** Closes the SSH connections and the store. */
   close(): Promise<void>;
 }
+
+/** A reading that is canceled at the exit would be started again by every call, so this outlasts its own time limit. */
+const HOST_UPDATES_WAIT_MS = 60_000;
 
 /** Opens the database read-only. Returns null if it does not exist. */
 export async function openStoreIfPresent(dataDir: string): Promise<Result<Store | null, Problem>> {
@@ -62,6 +69,7 @@ export async function createQueryDeps(
   const installation = await store.getMeta(META_KEYS.installation);
   const version = readVersion();
   const cacheDir = findCacheDir();
+  const cache = cacheDir === null ? null : { directory: cacheDir, version, log };
   const probeOptions = { releases: releaseTable, patterns: logPatterns };
   const answers = new Map<string, readonly MemberAnswer[]>();
   const prober = createProber({
@@ -71,10 +79,19 @@ export async function createQueryDeps(
     log,
     ...probeOptions,
     ...(installation === null ? {} : { installation }),
-    ...(cacheDir === null ? {} : { binaryCache: createFileBinaryCache({ directory: cacheDir, version, log }) }),
+    ...(cache === null ? {} : { binaryCache: createFileBinaryCache(cache) }),
     ...(keepsAnswers && { binaryCache: NO_CACHE, onAnswers: ({ name }, sent) => answers.set(name, sent) }),
   });
-  const own = withRunHistory(prober, { store, releases: releaseTable, log });
+  const hostUpdates = createHostUpdatesTracker({
+    store,
+    clock,
+    timers,
+    log,
+    reader: createHostUpdatesReader({ connect, ids }),
+    storage: createCachedStorage(createDatabaseStorage(store), cache),
+    maxWaitMs: HOST_UPDATES_WAIT_MS,
+  });
+  const own = withHostUpdates(withRunHistory(prober, { store, releases: releaseTable, log }), hostUpdates);
   const service = usesService
     ? await (await import('./service-prober.ts')).connectServiceProber(config.dataDir, version, own)
     : null;
@@ -92,6 +109,7 @@ export async function createQueryDeps(
     ids,
     log,
     prober: service ?? own,
+    hostUpdates,
     offers: {
       read: async (...args) => (await loadOffers()).read(...args),
       channels: async (...args) => (await loadOffers()).channels(...args),
@@ -121,6 +139,7 @@ export async function createQueryDeps(
     answers,
     async close() {
       service?.close();
+      await hostUpdates.close();
       await transport.close();
       await store.close();
     },

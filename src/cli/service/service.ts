@@ -142,7 +142,9 @@ export async function startService(options: ServiceOptions): Promise<Result<Serv
     clustersPath: config.clustersPath ?? undefined,
     async probe(key, probeOptions) {
       const cluster = config.clusters.find((each) => computeProbeKey(each) === key);
-      return cluster === undefined ? null : lockstep.deps.prober.probe(cluster, probeOptions);
+      if (cluster === undefined) return null;
+      const observation = await lockstep.deps.prober.probe(cluster, probeOptions);
+      return (await lockstep.deps.hostUpdates?.renew(cluster, observation)) ?? observation;
     },
     async showRun(run, address) {
       await ensureConsoleCard({ deps: lockstep.deps, address }, requireRunId(run));

@@ -7,6 +7,7 @@ import type { UndoneWork } from './undone-work.ts';
 import type { Kernels, SnapZfsTools, UnfinishedPackages } from './boot-facts.ts';
 import type { ClusterName, MemberName } from '../common/ids.ts';
 import type { Member } from './cluster-config.ts';
+import type { HostUpdatesReadings } from './host-updates.ts';
 import type { ServiceFacts } from './service-facts.ts';
 import type { KnownProblems } from './known-problems.ts';
 import type { StoreBlock } from './snap-updates.ts';
@@ -637,6 +638,8 @@ export interface MemberFacts extends ServiceFacts {
   readonly snapZfs?: SnapZfsTools;
   /** Absent on a host without dpkg. */
   readonly unfinishedPackages?: UnfinishedPackages | null;
+  /** Changes with apt's and dpkg's state. Null on a host without apt. */
+  readonly aptStamp?: string | null;
   /** The member's clock minus Lockstep's clock, corrected by half the round-trip time. */
   readonly clockOffsetMs: number | null;
   /** `not-a-snap` is an LXD or Incus of no known packaging, and `absent` a host without LXD or Incus. */
@@ -759,6 +762,8 @@ export interface ClusterObservation {
   readonly undone?: readonly UndoneWork[];
   /** The open problems, from Lockstep's database. Absent if no probe has been recorded. */
   readonly known?: KnownProblems;
+  /** The last readings of the hosts' pending updates. Absent if this process does not keep any. */
+  readonly hostUpdates?: HostUpdatesReadings;
 }
 
 /** A member that a run of `remove` or a quorum recovery has given up. */

@@ -1,10 +1,14 @@
 /** Parses what `member/probe/boot.sh` reports about the host's current and next boot. */
+import { sha256 } from '../../domain/common/canonical-json.ts';
 import type { InstalledKernel, SnapZfsTools, UnfinishedPackages } from '../../domain/observation/boot-facts.ts';
 import type { MemberFacts } from '../../domain/observation/observation.ts';
 import { findLineValue, parseCount, splitLines } from './bytes.ts';
 import { getPartText, type ProbeParts } from './part.ts';
 
-export type BootFacts = Pick<MemberFacts, 'bootId' | 'isRebootRequired' | 'kernels' | 'snapZfs' | 'unfinishedPackages'>;
+export type BootFacts = Pick<
+  MemberFacts,
+  'bootId' | 'isRebootRequired' | 'kernels' | 'snapZfs' | 'unfinishedPackages' | 'aptStamp'
+>;
 
 /** Like GRUB, it ignores the files that dpkg and administrators leave next to a kernel. */
 const KERNEL_VERSION = /^(?!.*\.(?:dpkg-\w+|old|bak|sig)$)\d+\.\d[\w.+~-]{0,80}$/;
@@ -63,6 +67,12 @@ function parseUnfinishedPackages(parts: ProbeParts): UnfinishedPackages | null {
   return { packages, isBusy: lines.includes('busy') };
 }
 
+function parseAptStamp(lines: readonly string[]): Pick<BootFacts, 'aptStamp'> {
+  const state = lines.filter((line) => line.startsWith('apt-state '));
+  if (state.length === 0) return {};
+  return { aptStamp: state[0] === 'apt-state none' ? null : sha256(state.join('\n')).slice(0, 16) };
+}
+
 /** `lines` are those of the part `files`. */
 export function parseBoot(parts: ProbeParts, lines: readonly string[]): BootFacts {
   const bootId = findLineValue(lines, 'boot-id') ?? '';
@@ -72,6 +82,7 @@ export function parseBoot(parts: ProbeParts, lines: readonly string[]): BootFact
     ...(kernels !== undefined && { kernels }),
     ...(snapZfs !== undefined && { snapZfs }),
     ...(parts.has('unfinished') && { unfinishedPackages: parseUnfinishedPackages(parts) }),
+    ...parseAptStamp(lines),
     ...(/^[0-9a-f-]{36}$/.test(bootId) ? { bootId } : {}),
     ...(rebootRequired === null ? {} : { isRebootRequired: rebootRequired === 'yes' }),
   };

@@ -15,6 +15,7 @@ import {
 import { MAINTENANCE_READ_ERRORS } from '../../text/stop-gate.ts';
 import { clipText, findLineValue, splitLines } from './bytes.ts';
 import { getPartText, type ProbeParts } from './part.ts';
+import { parseOutdatedServices } from './pending-updates.ts';
 import { parseProcesses } from './processes.ts';
 import { parseRunningOperations, parseStatuses, parseWorkload } from './workload.ts';
 
@@ -22,13 +23,13 @@ export function parseMaintenanceFacts(parts: ProbeParts): MaintenanceFacts {
   const boot = readPart(parts, 'boot');
   const lines = boot.ok ? splitLines(boot.value) : [];
   const [inhibitors, links] = [readPart(parts, 'inhibitors'), readPart(parts, 'links')];
-  const outdated = readPart(parts, 'outdated');
+  const outdated = parseOutdatedServices(parts) ?? [];
   const siteChecks = readSiteChecks(lines);
   return {
     bootId: /^[0-9a-f-]{36}$/.exec(findLineValue(lines, 'boot-id') ?? '')?.[0] ?? null,
     ...(inhibitors.ok && inhibitors.value !== '' && { inhibitors: splitLines(inhibitors.value).map(clipText) }),
     ...(!inhibitors.ok && { inhibitorsError: inhibitors.error }),
-    ...(outdated.ok && outdated.value !== '' && { outdatedServices: splitLines(outdated.value).map(clipText) }),
+    ...(outdated.length > 0 && { outdatedServices: outdated }),
     ...(siteChecks.length > 0 && { siteChecks }),
     ...(links.ok && {
       clusterLinks: splitLines(links.value).map((url) => clipText(url.slice(url.lastIndexOf('/') + 1))),

@@ -1,6 +1,6 @@
 /** Text of the card that shows all clusters. */
 import { toDisplayName } from '../../domain/common/person.ts';
-import { clockTime } from '../../text/time.ts';
+import { clockTime, formatElapsed } from '../../text/time.ts';
 import { listAll, plural, listTruncated, lowercaseFirst, inflect } from '../../text/grammar.ts';
 import { formatRunName } from '../actions.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
@@ -34,7 +34,8 @@ export const OVERVIEW_CARD = {
   },
   update: (release: string | null) => `${release ?? 'an update'} is available`,
   held: (members: readonly string[]) => `a run left snap refreshes held on ${listTruncated(members)}`,
-  reboot: (members: readonly string[]) => `reboot due on ${listTruncated(members)}`,
+  reboot: (members: readonly string[], dueForMs: number | undefined) =>
+    `reboot due on ${listTruncated(members)}${dueForMs === undefined ? '' : ` for ${formatElapsed(dueForMs)}`}`,
   accepted: (count: number) => plural(count, 'accepted warning'),
   unchecked: (source: UncheckedSource['source']) =>
     `${{ ceph: 'Ceph', ovn: 'OVN', instances: 'instances', pools: 'some storage' }[source]} not checked`,

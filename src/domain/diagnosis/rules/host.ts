@@ -12,10 +12,11 @@ import { memberNames } from '../../common/ids.ts';
 import { toSingleLine } from '../../common/truncate.ts';
 import { createFinding, type Finding } from '../../finding/finding.ts';
 import type { HostParams } from '../../finding/kinds/host.ts';
+import { listOutdatedServices } from '../../host-updates/readings.ts';
 import { normalizeAddress } from '../../observation/cluster-address.ts';
 import type { KnownProblem, ProblemEnd } from '../../observation/known-problems.ts';
 import { isSupported, type LogFact, type MemberObservation } from '../../observation/observation.ts';
-import { DAY_MS } from '../../time/units.ts';
+import { DAY_MS, HOUR_MS } from '../../time/units.ts';
 import { getClusterView } from '../shared/cluster-view.ts';
 import type { DiagnosisContext, ReachableMember } from '../diagnosis-context.ts';
 import { listFailedDials } from '../shared/dial-errors.ts';
@@ -23,7 +24,7 @@ import { findPendingKernel } from '../facts/kernels.ts';
 import { findDaemonStartTime, findNewestLine, isRecentLine, pickNewestLine } from '../facts/log-analysis.ts';
 import { apiEvidence, hostEvidence, logEvidence, reportIfAny } from '../shared/rule-helpers.ts';
 import { assessNextBoot, isBootHazard } from '../shared/next-boot.ts';
-import { listWaitingChanges, needsReboot } from '../shared/reboot-need.ts';
+import { findRebootDueSince, listWaitingChanges, needsReboot } from '../shared/reboot-need.ts';
 import { changeEvidence } from '../shared/snap-state.ts';
 import {
   acrossMembers,
@@ -211,15 +212,24 @@ function needsWorkFirst(observation: MemberObservation): boolean {
   return isInstalling || isBootHazard(outlook) || assessZfsAtBoot(observation).kind === 'missing';
 }
 
-export function checkRebootDue({ reached }: DiagnosisContext): readonly Finding[] {
+export function checkRebootDue({ reached, observation: cluster }: DiagnosisContext): readonly Finding[] {
   const affected = reached.filter(
-    ({ observation }) => needsReboot(observation) === true && !needsWorkFirst(observation),
+    ({ observation }) =>
+      needsReboot(observation, listOutdatedServices(cluster, observation)) === true && !needsWorkFirst(observation),
   );
   const kernels = affected.flatMap(({ observation }) => findPendingKernel(observation)?.version ?? []);
   const isFlagged = affected.some(({ facts }) => facts.isRebootRequired === true);
+  const services = affected.flatMap(({ observation }) => listOutdatedServices(cluster, observation));
+  const since = affected.flatMap(({ observation }) => findRebootDueSince(cluster, observation) ?? []);
+  const dueForMs = cluster.endedAt - Math.min(...since);
   return reportIfAny(affected, {
     kind: 'reboot-due',
-    says: { kernels: [...new Set(kernels)], isFlagged },
+    says: {
+      kernels: [...new Set(kernels)],
+      isFlagged,
+      ...(services.length > 0 && { services: [...new Set(services.map(toSingleLine))] }),
+      ...(dueForMs >= HOUR_MS && { dueForMs }),
+    },
     severity: 'info',
     evidence: affected.flatMap((node) => [
       ...(node.facts.kernels === undefined

@@ -42,8 +42,17 @@ export interface HostParams {
     readonly count?: number;
     readonly isRunning?: boolean;
   };
-  /** `kernels` wait to be booted, and `isFlagged` is about `/var/run/reboot-required`. With neither, snapd is waiting. */
-  'reboot-due': { readonly kernels?: readonly string[]; readonly isFlagged?: boolean };
+  /** Without `kernels`, `isFlagged` and `services`, snapd is waiting. */
+  'reboot-due': {
+    /** They wait to be booted. */
+    readonly kernels?: readonly string[];
+    /** Whether `/var/run/reboot-required` exists. */
+    readonly isFlagged?: boolean;
+    /** They run a replaced library or program. Untrusted member output. */
+    readonly services?: readonly string[];
+    /** On the member that has waited longest. Absent if it is unknown, or less than an hour. */
+    readonly dueForMs?: number;
+  };
   'reboot-unsafe': BootHazard;
 }
 

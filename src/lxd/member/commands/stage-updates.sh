@@ -57,10 +57,7 @@ update_private_lists() {
 # install. Filtering the list would not be enough, because another package could pull a new version of them in.
 # shellcheck disable=SC2046,SC2086 # The options and names are split on purpose.
 select_updates() {
-  {
-    printf 'Package: %s\nPin: version *\nPin-Priority: -1\n\n' "$(echo "$CLUSTER_SOURCES" | sed 's/[^ ][^ ]*/src:&:any/g')"
-    cat "$ROOT/etc/apt/preferences" 2>/dev/null
-  } >"$APT_DIR/selection.pref"
+  print_selection_preferences >"$APT_DIR/selection.pref"
   set -- $APT_OPTIONS -o "Dir::Etc::Preferences=$APT_DIR/selection.pref"
   print_pending_updates $APT_OPTIONS >"$APT_DIR/pending" 2>"$APT_LOG" || fail_with_apt_error apt
   pending=$(cat "$APT_DIR/pending") kept=$(print_kept_packages)

@@ -54,12 +54,6 @@ require_boot_space() {
 # print_new_packages LINES: prints the names of the new packages among lines that begin with NAME FROM.
 print_new_packages() { printf '%s\n' "$1" | awk '$2 == "-" { print $1 }'; }
 
-# Prints the packages that apt's simulation has kept back, because they are held or phased, or would remove another.
-print_kept_packages() {
-  printf '%s\n' "$simulation" | awk '/^[^ ]/ { is_kept = /kept back|due to phasing/; next }
-    is_kept { for (i = 1; i <= NF; i++) print $i }'
-}
-
 # An upgrade that is prepared still needs the wrapper.
 remove_staged_updates() {
   is_unit_busy "$UPDATES_UNIT" && waiting reason=apt-running

@@ -58,3 +58,15 @@ print_pending_updates() {
   set -- $READ_ONLY_APT_OPTIONS "$@"
   simulation=$(apt-get "$@" --simulate upgrade --with-new-pkgs) && classify_installations "$simulation" "$@"
 }
+
+# Prints the packages that apt's simulation has kept back, because they are held or phased, or would remove another.
+print_kept_packages() {
+  printf '%s\n' "$simulation" | awk '/^[^ ]/ { is_kept = /kept back|due to phasing/; next }
+    is_kept { for (i = 1; i <= NF; i++) print $i }'
+}
+
+# Prints apt preferences that keep back the cluster's packages and whatever needs them. They replace the host's own file.
+print_selection_preferences() {
+  printf 'Package: %s\nPin: version *\nPin-Priority: -1\n\n' "$(echo "$CLUSTER_SOURCES" | sed 's/[^ ][^ ]*/src:&:any/g')"
+  cat "$ROOT/etc/apt/preferences" 2>/dev/null
+}

@@ -81,10 +81,18 @@ print_file_facts() {
   echo
   if [ -e "$ROOT/var/run/reboot-required" ]; then echo 'reboot-required yes'; else echo 'reboot-required no'; fi
   print_kernel_facts
+  print_apt_state
   print_mount mount-options "$DATABASE_DIR" self
   print_lock_fact
   print_installation_facts
   print_missing_commands
+}
+
+# Prints the times of the files that decide which updates are pending. apt and dpkg replace theirs by renaming.
+print_apt_state() {
+  [ -f "$DPKG_DIR/status" ] && [ -d "$ROOT/etc/apt" ] || { echo 'apt-state none'; return 0; }
+  stat -c 'apt-state %.Y' "$DPKG_DIR/status" "$ROOT/var/lib/apt/lists" \
+    "$ROOT"/etc/apt/sources.list* "$ROOT"/etc/apt/preferences* "$ROOT"/etc/apt/*.d/*
 }
 
 # collect_certificate DIRECTORY NAME: adds the first certificate in that PEM file, as Base64. Anything else in the

@@ -1,0 +1,33 @@
+/** The hosts' pending updates, on the status card and in its JSON data. */
+import type { HostUpdates } from '../../domain/host-updates/summary.ts';
+import type { Packaging } from '../../domain/observation/packaging.ts';
+import type { StatusData } from '../../json/data.ts';
+import { listUpdatesLines } from '../../messages/cards/host-updates.ts';
+import { isoTime } from '../../text/time.ts';
+import { mono, note } from '../build.ts';
+import type { Block } from '../message.ts';
+
+export function hostUpdatesBlocks(
+  cluster: string,
+  hosts: readonly HostUpdates[],
+  pkg: Packaging,
+  now: number,
+): readonly Block[] {
+  return listUpdatesLines(cluster, hosts, pkg.product, now).map(({ text, command }) =>
+    command === undefined ? note(text) : note(text, mono(`/lxd ${command}`)),
+  );
+}
+
+export function hostUpdatesData(host: HostUpdates): StatusData['hosts'][number] {
+  const { pending, securitySince, rebootDueSince } = host;
+  return {
+    member: host.member,
+    updates: pending.kind === 'known' ? pending.counts : null,
+    updatesUnknown: pending.kind === 'unknown' ? pending.reason : null,
+    listsDate: 'listsDate' in pending ? isoTime(pending.listsDate) : null,
+    securityUpdatesSince: securitySince === null ? null : isoTime(securitySince),
+    needsReboot: host.isRebootDue,
+    rebootDueSince: rebootDueSince === null ? null : isoTime(rebootDueSince),
+    outdatedServices: host.outdatedServices,
+  };
+}

@@ -1,0 +1,48 @@
+/** What Lockstep has read about a host's pending updates. A reading outlasts the probe, because it is expensive. */
+
+/** `update-hosts` installs only those of the scope `host`. `held` includes phased and kept-back packages. */
+export const UPDATE_SCOPES = ['host', 'cluster', 'held'] as const;
+export type UpdateScope = (typeof UPDATE_SCOPES)[number];
+
+export interface PendingPackage {
+  readonly name: string;
+  readonly isSecurity: boolean;
+  readonly scope: UpdateScope;
+}
+
+/** The dates in a security suite's release file. */
+export interface SecurityLists {
+  readonly date: number;
+  readonly validUntil: number | null;
+}
+
+export type AptAnswer =
+  | { readonly kind: 'listed'; readonly packages: readonly PendingPackage[]; readonly lists: readonly SecurityLists[] }
+  /** `text` is untrusted member output. */
+  | { readonly kind: 'failed'; readonly text: string };
+
+/** One answer of a member. */
+export interface HostUpdatesAnswer {
+  /** Null if apt was not asked. */
+  readonly apt: AptAnswer | null;
+  /** Null if they could not be read. Untrusted member output. */
+  readonly outdatedServices: readonly string[] | null;
+}
+
+export interface HostUpdatesReading {
+  /** When the member was last asked, whether or not it answered. */
+  readonly triedAt: number;
+  /** The answer is valid only while the probe reports the same `aptStamp`. */
+  readonly apt: { readonly stamp: string; readonly at: number; readonly answer: AptAnswer } | null;
+  /** The last list that could be read. It holds until the next boot, and is complete while the stamp is the same. */
+  readonly services: {
+    readonly stamp: string | null;
+    readonly bootId: string | null;
+    readonly outdated: readonly string[];
+  } | null;
+  /** When each security update of the scope `host` was first listed, by package name. */
+  readonly securitySince: Readonly<Record<string, number>>;
+}
+
+/** By member name. */
+export type HostUpdatesReadings = Readonly<Record<string, HostUpdatesReading>>;

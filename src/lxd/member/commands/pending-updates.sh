@@ -1,0 +1,69 @@
+# Reports the updates that the host's own package lists offer, and the services that run replaced files. It answers in the
+# probe's output format and changes nothing. This is separate from the probe because apt needs seconds of CPU time.
+#
+#   services-only=yes  leave out the updates
+#
+# The part `updates` has these lines:
+#
+#   update NAME security|other host|cluster|held    `cluster` includes what needs a new version of such a package
+#   lists DATE;VALID_UNTIL                          once for each security suite that has package lists
+. lib/outdated-services.sh
+. lib/pending-updates.sh
+. probe/frame.sh
+
+define_pending_updates() {
+  describe none read
+  required nonce is_nonce; nonce=$value
+  optional services-only is_one_of yes; is_services_only=$value
+}
+
+run_pending_updates() {
+  create_parts_dir
+  record_probe_start
+  capture_unlimited outdated print_outdated_services
+  if [ -z "$is_services_only" ]; then
+    # Only an empty part is replaced by its errors.
+    capture_unlimited updates print_host_updates
+    [ "$(first_line "$parts_dir/updates.rc")" = 0 ] || : >"$parts_dir/updates"
+  fi
+  print_frame
+}
+
+# Without lists, apt reports neither updates nor an error. The files of a source that was removed do not count.
+# shellcheck disable=SC2016,SC2086 # apt expands its own format, and the options are split on purpose.
+print_security_lists() {
+  targets=$(apt-get $READ_ONLY_APT_OPTIONS indextargets --no-release-info --format '$(RELEASE) $(FILENAME)' \
+    'Created-By: Packages') || return 1
+  printf '%s\n' "$targets" | while read -r suite list_file; do
+    case $suite in *-security) set -- "$list_file"* ;; *) continue ;; esac
+    [ -e "$1" ] || continue
+    for release_file in "${list_file%_"$suite"_*}_${suite}_InRelease" "${list_file%_"$suite"_*}_${suite}_Release"; do
+      [ ! -f "$release_file" ] || awk '
+        sub(/^Date: */, "") { date = $0 }
+        sub(/^Valid-Until: */, "") { valid_until = $0 }
+        END { print "lists " date ";" valid_until }' "$release_file"
+    done
+  done | sort -u
+}
+
+# A package that is only installed as a new dependency is not an update.
+# shellcheck disable=SC2086 # The options and names are split on purpose.
+print_host_updates() {
+  print_security_lists && print_pending_updates >"$parts_dir/pending" || return 1
+  pending=$(cat "$parts_dir/pending") kept=$(print_kept_packages)
+  allowed=$pending kept_policies=
+  if echo "$pending" | grep -q ' cluster$'; then
+    print_selection_preferences >"$parts_dir/selection.pref"
+    allowed=$(print_pending_updates -o "Dir::Etc::Preferences=$parts_dir/selection.pref") || return 1
+  fi
+  [ -z "$kept" ] || kept_policies=$(apt-cache $READ_ONLY_APT_OPTIONS policy $kept) || return 1
+  {
+    echo "$kept_policies" | parse_security_updates | sed 's/^/security /'
+    echo "$allowed" | sed 's/^/allowed /'
+    echo "$pending" | sed 's/^/pending /'
+    echo "$kept" | sed 's/^/kept /'
+  } | awk 'NF < 2 { next }
+    { has[$1, $2] = 1 }
+    $1 == "pending" && $3 != "-" { print "update", $2, $5, (("allowed", $2) in has ? "host" : "cluster") }
+    $1 == "kept" { print "update", $2, (("security", $2) in has ? "security" : "other"), "held" }'
+}

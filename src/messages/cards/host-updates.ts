@@ -1,0 +1,119 @@
+/** What the status card and the overview say about the hosts' pending updates. */
+import { groupBy } from '../../domain/common/group-by.ts';
+import type { HostUpdates, UnknownUpdates, UpdateCount } from '../../domain/host-updates/summary.ts';
+import type { UpdateScope } from '../../domain/observation/host-updates.ts';
+import { joinSentences, listTruncated, quoteOutput } from '../../text/grammar.ts';
+import { formatElapsed } from '../../text/time.ts';
+
+export interface UpdatesLine {
+  readonly text: string;
+  /** The Lockstep command that follows the text. */
+  readonly command?: string;
+}
+
+interface HostCount extends UpdateCount {
+  readonly member: string;
+}
+
+/** With more different counts, the card gives their range. The JSON has each. */
+const MAX_COUNTS = 4;
+
+function listCounts(hosts: readonly HostUpdates[], scope: UpdateScope): readonly HostCount[] {
+  return hosts.flatMap(({ member, pending }) =>
+    pending.kind === 'known' && pending.counts[scope].total > 0 ? [{ member, ...pending.counts[scope] }] : [],
+  );
+}
+
+function formatRange(values: readonly number[]): string {
+  const [least, most] = [Math.min(...values), Math.max(...values)];
+  return least === most ? String(most) : `${least} to ${most}`;
+}
+
+const formatMembers = (hosts: readonly { readonly member: string }[]): string =>
+  listTruncated(hosts.map(({ member }) => member));
+
+function formatGroup(counts: readonly HostCount[]): string {
+  const security = formatRange(counts.map((count) => count.security));
+  const total = formatRange(counts.map((count) => count.total));
+  return `${total} (${security === '0' ? 'no' : security} security) on ${formatMembers(counts)}`;
+}
+
+/** Such as `22 (5 security) on m1 and m2; 3 (no security) on m3`. */
+function formatCounts(counts: readonly HostCount[]): string {
+  const groups = groupBy(counts, ({ total, security }) => `${total} ${security}`);
+  return groups.length > MAX_COUNTS ? formatGroup(counts) : groups.map(formatGroup).join('; ');
+}
+
+function formatUnknown(cluster: string, unknown: UnknownUpdates, now: number): string {
+  switch (unknown.reason) {
+    case 'unreachable':
+      return 'the probe got no answer.';
+    case 'program-outdated':
+      return `lockstep-member is outdated. Run "lockstep member-setup ${cluster}".`;
+    case 'no-apt':
+      return 'Lockstep reads them only from apt.';
+    case 'not-read':
+      return 'they have not been read yet.';
+    case 'read-failed':
+      return `the reading failed with ${quoteOutput(unknown.error)}. Run "apt-get -s upgrade" there.`;
+    case 'no-lists':
+      return 'apt has no package lists of a security suite. Run "apt-get update" there, and check its sources.';
+    case 'stale-lists':
+      return `the package lists are ${formatElapsed(now - unknown.listsDate)} old. Run "apt-get update" there.`;
+  }
+}
+
+/** The card already says which members do not answer. */
+function listUnknown(hosts: readonly HostUpdates[]): readonly { member: string; unknown: UnknownUpdates }[] {
+  return hosts.flatMap(({ member, pending }) =>
+    pending.kind === 'unknown' && pending.reason !== 'unreachable' ? [{ member, unknown: pending }] : [],
+  );
+}
+
+function listPendingLines(cluster: string, hosts: readonly HostUpdates[]): readonly UpdatesLine[] {
+  const counts = listCounts(hosts, 'host');
+  if (counts.length === 0) return [];
+  const text = `Pending updates: ${formatCounts(counts)}.`;
+  return counts.some(({ security }) => security > 0)
+    ? [{ text: `${text} To install the security updates: `, command: `update-hosts ${cluster} --security` }]
+    : [{ text: `${text} To install them: `, command: `update-hosts ${cluster}` }];
+}
+
+function listLeftOutLines(hosts: readonly HostUpdates[], product: string): readonly UpdatesLine[] {
+  const [ofCluster, held] = [listCounts(hosts, 'cluster'), listCounts(hosts, 'held')];
+  const text = joinSentences(
+    ofCluster.length === 0
+      ? null
+      : `Updates of ${product}, Ceph or OVN, which update-hosts leaves out: ${formatCounts(ofCluster)}.`,
+    held.length === 0 ? null : `Updates that apt holds back: ${formatCounts(held)}.`,
+  );
+  return text === '' ? [] : [{ text }];
+}
+
+export function listUpdatesLines(
+  cluster: string,
+  hosts: readonly HostUpdates[],
+  product: string,
+  now: number,
+): readonly UpdatesLine[] {
+  const counted = [...listPendingLines(cluster, hosts), ...listLeftOutLines(hosts, product)];
+  const known = hosts.filter(({ pending }) => pending.kind === 'known');
+  const none = `No pending updates${known.length === hosts.length ? '' : ` on ${formatMembers(known)}`}.`;
+  const unknown = groupBy(listUnknown(hosts), ({ unknown }) => unknown.reason).flatMap((group) => {
+    const reason = group[0] && formatUnknown(cluster, group[0].unknown, now);
+    return reason === undefined ? [] : [{ text: `Pending updates are unknown on ${formatMembers(group)}: ${reason}` }];
+  });
+  return [...(counted.length === 0 && known.length > 0 ? [{ text: none }] : counted), ...unknown];
+}
+
+/** The remarks of a cluster's row in the overview. */
+export function listUpdatesRemarks(hosts: readonly HostUpdates[]): {
+  readonly pending: readonly string[];
+  readonly unknown: readonly string[];
+} {
+  const [counts, unknown] = [listCounts(hosts, 'host'), listUnknown(hosts)];
+  return {
+    pending: counts.length === 0 ? [] : [`pending updates: ${formatCounts(counts)}`],
+    unknown: unknown.length === 0 ? [] : [`pending updates unknown on ${formatMembers(unknown)}`],
+  };
+}
