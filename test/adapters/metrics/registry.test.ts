@@ -38,6 +38,25 @@ describe('a metrics scrape', () => {
     expect(listMetricSamples(text, 'lockstep_runs_open')).toContain('{strategy="align-revision",state="paused"} 1');
   });
 
+  test('counts the pending updates of a host, and has no count for a host whose updates are unknown', () => {
+    const m1 = 'cluster="prod",member="m1"';
+    expect(listMetricSamples(text, 'lockstep_pending_updates')).toEqual([
+      `{${m1},scope="host"} 22`,
+      `{${m1},scope="cluster"} 2`,
+      `{${m1},scope="held"} 0`,
+    ]);
+    expect(listMetricSamples(text, 'lockstep_pending_security_updates')).toContain(`{${m1},scope="host"} 5`);
+    expect(listMetricSamples(text, 'lockstep_pending_updates_unknown')).toEqual([
+      '{cluster="prod",member="m2",reason="no-lists"} 1',
+    ]);
+    expect(listMetricSamples(text, 'lockstep_security_updates_since_timestamp_seconds')).toEqual([
+      `{${m1}} ${PROBED_AT / 1000 - 60}`,
+    ]);
+    expect(listMetricSamples(text, 'lockstep_reboot_due_since_timestamp_seconds')).toEqual([
+      `{${m1}} ${PROBED_AT / 1000 - 120}`,
+    ]);
+  });
+
   test('reports timestamps and durations in seconds', () => {
     expect(listMetricSamples(text, 'lockstep_last_probe_timestamp_seconds')).toEqual([
       `{cluster="prod"} ${PROBED_AT / 1000}`,

@@ -161,6 +161,25 @@ tests:
               description: "For the finding and the next step, run `lockstep status prod` on the Lockstep host."
               runbook: docs/operation.md#alerts
 
+  - name: a security update alerts after a week, unless it was installed or the cluster is not monitored
+    interval: 1m
+    input_series:
+      - {series: 'lockstep_security_updates_since_timestamp_seconds{instance="a", cluster="prod", member="m1"}', values: -604200x60}
+      - {series: 'lockstep_security_updates_since_timestamp_seconds{instance="a", cluster="prod", member="m2"}', values: -604200x15 stale}
+      - {series: 'lockstep_security_updates_since_timestamp_seconds{instance="a", cluster="prod", member="m3"}', values: 0x60}
+      - {series: 'lockstep_security_updates_since_timestamp_seconds{instance="a", cluster="unmonitored", member="m1"}', values: -604200x60}
+      - {series: 'lockstep_watch_period_seconds{instance="a", cluster="prod"}', values: 60x60}
+    alert_rule_test:
+      - {eval_time: 20m, alertname: LockstepSecurityUpdatesWaiting}
+      - eval_time: 30m
+        alertname: LockstepSecurityUpdatesWaiting
+        exp_alerts:
+          - exp_labels: {instance: a, cluster: prod, member: m1, severity: warning}
+            exp_annotations:
+              summary: A security update has been pending on m1 of prod for over 7 days
+              description: "To install it, run `/lxd update-hosts prod --security` in chat."
+              runbook: docs/operation.md#alerts
+
   - name: a lasting warning and a failing webhook alert, and an accepted or muted warning does not
     interval: 1m
     input_series:

@@ -21,6 +21,32 @@ export function aProbeSample(overrides: Partial<ProbeMetrics> = {}): ProbeMetric
       { kind: 'stale-counter', severity: 'critical' },
       { kind: 'disk-low', severity: 'warning' },
     ],
+    hosts: [
+      {
+        member: requireMemberName('m1'),
+        pending: {
+          kind: 'known',
+          counts: {
+            host: { total: 22, security: 5 },
+            cluster: { total: 2, security: 1 },
+            held: { total: 0, security: 0 },
+          },
+          listsDate: PROBED_AT,
+        },
+        securitySince: PROBED_AT - 60_000,
+        isRebootDue: true,
+        rebootDueSince: PROBED_AT - 120_000,
+        outdatedServices: ['ssh'],
+      },
+      {
+        member: requireMemberName('m2'),
+        pending: { kind: 'unknown', reason: 'no-lists' },
+        securitySince: null,
+        isRebootDue: false,
+        rebootDueSince: null,
+        outdatedServices: [],
+      },
+    ],
     ...overrides,
   };
 }

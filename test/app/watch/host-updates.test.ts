@@ -1,0 +1,284 @@
+/** When the hosts' pending updates are read, and what `status`, monitoring and the metrics make of them. */
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { createHostUpdatesTracker, withHostUpdates } from '../../../src/app/status/host-updates-tracker.ts';
+import { withRunHistory } from '../../../src/app/status/run-history.ts';
+import { createDatabaseStorage } from '../../../src/app/status/stored-host-updates.ts';
+import { watchOnce } from '../../../src/app/watch/watch-once.ts';
+import { createCachedStorage } from '../../../src/cli/query/host-updates-cache.ts';
+import { DAY_MS, HOUR_MS } from '../../../src/domain/time/units.ts';
+import { INITIAL_WATCH_STATE } from '../../../src/domain/watch/watch-state.ts';
+import { flushEventLoop } from '../../engine/model/gates.ts';
+import { aCluster } from '../../support/observation/cluster.ts';
+import { buildObservation, NOW, UNREACHABLE } from '../../support/observation/observation.ts';
+import { SILENT_LOG } from '../../support/system/silent-log.ts';
+import { makeTemporaryDirectory } from '../../support/system/temporary-directory.ts';
+import { createWorld } from '../world.ts';
+
+const CLUSTER = { ...aCluster(), watchEveryMs: 60_000 };
+const PROGRAM = { uid: 0, code: '', isCurrent: true, groups: [], isForced: true };
+const KERNELS = { running: '6.12.1', installed: [{ version: '6.12.1', installedAt: 0 }] };
+const OPENSSL = { name: 'libssl3', isSecurity: true, scope: 'host' };
+const TZDATA = { name: 'tzdata', isSecurity: false, scope: 'host' };
+const MINUTE_MS = 60_000;
+
+const listed = (packages, lists = [{ date: NOW - DAY_MS, validUntil: null }]) => ({ kind: 'listed', packages, lists });
+
+/** The tests change m1. The other members are up to date. */
+function setUp(m1 = {}) {
+  const world = createWorld({ observation: buildObservation({ members: [] }), clusters: [CLUSTER] });
+  const { deps, clock } = world;
+  const host = { facts: {}, spec: {}, apt: listed([]), services: [], answered: Promise.resolve(), ...m1 };
+  const [reads, samples] = [[], []];
+  const reader = {
+    async read(_cluster, { name }, extent) {
+      if (name !== 'm1') return { apt: listed([], [{ date: clock.now, validUntil: null }]), outdatedServices: [] };
+      reads.push(extent);
+      await host.answered;
+      return { apt: extent === 'all' ? host.apt : null, outdatedServices: host.services };
+    },
+  };
+  const probe = async () => {
+    const facts = { program: PROGRAM, kernels: KERNELS, aptStamp: 'first', bootId: 'first' };
+    const members = [
+      { name: 'm1', ...host.spec, facts: { ...facts, ...host.facts } },
+      { name: 'm2', facts },
+      { name: 'm3', facts },
+    ];
+    const probed = buildObservation({ members });
+    clock.now += 1;
+    const at = clock.now;
+    return { ...probed, startedAt: at, endedAt: at, members: probed.members.map((member) => ({ ...member, at })) };
+  };
+  const start = (storage = createDatabaseStorage(world.store)) => {
+    const hostUpdates = createHostUpdatesTracker({ ...deps, reader, storage, maxWaitMs: 5_000 });
+    Object.assign(deps, { hostUpdates, prober: withHostUpdates(withRunHistory({ probe }, deps), hostUpdates) });
+  };
+  start();
+  Object.assign(deps, { metrics: { recordProbe: (sample) => samples.push(sample), recordAlerts: () => undefined } });
+  onTestFinished(async () => {
+    await world.close();
+    expect(world.errors).toEqual([]);
+  });
+  let watched = { state: INITIAL_WATCH_STATE, writtenAt: null };
+  return {
+    world,
+    host,
+    reads,
+    samples,
+    start,
+    async monitor(afterMs = MINUTE_MS) {
+      clock.now += afterMs;
+      watched = await watchOnce(deps, CLUSTER, { on: true, mutedUntil: null, by: null }, watched);
+      await flushEventLoop();
+    },
+    async status() {
+      const { message, data } = (await world.type('alice', 'status prod')).find(({ data }) => data?.kind === 'status');
+      return { text: JSON.stringify(message), findings: data.findings, m1: data.hosts[0] };
+    },
+  };
+}
+
+describe('status', () => {
+  test('gives the counts and the command, and the cluster stays healthy', async () => {
+    const leftOut = [
+      { name: 'incus', isSecurity: true, scope: 'cluster' },
+      { name: 'vim', isSecurity: false, scope: 'held' },
+    ];
+    const { text, findings, m1 } = await setUp({ apt: listed([OPENSSL, TZDATA, ...leftOut]) }).status();
+    expect(m1).toMatchObject({
+      updates: { host: { total: 2, security: 1 }, cluster: { total: 1, security: 1 }, held: { total: 1, security: 0 } },
+      updatesUnknown: null,
+      needsReboot: false,
+    });
+    expect(findings.map(({ kind }) => kind)).toEqual(['in-step']);
+    expect(text).toContain('Pending updates: 2 (1 security) on m1.');
+    expect(text).toContain('update-hosts prod --security');
+    expect(text).toContain('which update-hosts leaves out: 1 (1 security) on m1.');
+    expect(text).toContain('apt holds back: 1 (no security) on m1.');
+  });
+
+  test('says that there are none only of the hosts that have shown it', async () => {
+    expect((await setUp().status()).text).toContain('No pending updates.');
+    expect((await setUp({ apt: listed([], []) }).status()).text).toContain('No pending updates on m2 and m3.');
+  });
+
+  test.each([
+    ['no-lists', { apt: listed([], []) }, 'apt-get update'],
+    ['stale-lists', { apt: listed([], [{ date: NOW - 8 * DAY_MS, validUntil: null }]) }, 'are 8 d old'],
+    ['stale-lists', { apt: listed([], [{ date: NOW - DAY_MS, validUntil: NOW - 1 }]) }, 'apt-get update'],
+    ['read-failed', { apt: { kind: 'failed', text: 'E: Malformed entry' } }, 'E: Malformed entry'],
+    ['no-apt', { facts: { aptStamp: null } }, 'only from apt'],
+    [
+      'program-outdated',
+      { facts: { aptStamp: undefined, program: { ...PROGRAM, isCurrent: false } } },
+      'member-setup prod',
+    ],
+    ['not-read', { facts: { overload: 'load 40' } }, 'not been read'],
+    ['not-read', { facts: { unfinishedPackages: { packages: [], isBusy: true } } }, 'not been read'],
+  ])('gives the reason %s instead of a count (%#)', async (reason, host, advice) => {
+    const { text, m1 } = await setUp(host).status();
+    expect(m1).toMatchObject({ updates: null, updatesUnknown: reason });
+    expect(text).toContain('Pending updates are unknown on m1');
+    expect(text).toContain(advice);
+  });
+
+  test('has no count for a host that has stopped answering', async () => {
+    const { host, status } = setUp();
+    await status();
+    host.spec = { reach: UNREACHABLE };
+    expect((await status()).m1).toMatchObject({ updates: null, updatesUnknown: 'unreachable', needsReboot: null });
+  });
+
+  test('does not ask apt while a daemon is down', async () => {
+    const { reads, status } = setUp({ spec: { daemon: 'stopped' } });
+    await status();
+    expect(reads).toEqual([]);
+  });
+
+  test('answers without a slow host, and never with the count of its earlier state', async () => {
+    const { world, host, status } = setUp();
+    await status();
+    let answer;
+    const answered = new Promise((resolve) => (answer = resolve));
+    Object.assign(host, { facts: { aptStamp: 'second' }, apt: listed([TZDATA]), answered });
+    const early = status();
+    await flushEventLoop();
+    world.wakeAll();
+    expect((await early).m1).toMatchObject({ updatesUnknown: 'not-read', needsReboot: null });
+    answer();
+    expect((await status()).m1.updates.host.total).toBe(1);
+  });
+});
+
+describe('apt is asked again', () => {
+  test('only when the stamp has changed, also after a restart', async () => {
+    const { host, reads, start, monitor, status } = setUp();
+    await monitor();
+    start();
+    await monitor(DAY_MS);
+    await status();
+    expect(reads).toEqual(['all']);
+    host.facts = { aptStamp: 'second' };
+    await monitor();
+    expect(reads).toEqual(['all', 'all']);
+  });
+
+  test('a quarter of an hour after a failure', async () => {
+    const { reads, monitor } = setUp({ apt: { kind: 'failed', text: 'E: broken' } });
+    await monitor();
+    await monitor(14 * MINUTE_MS);
+    expect(reads).toEqual(['all']);
+    await monitor();
+    expect(reads).toEqual(['all', 'all']);
+  });
+
+  test('by a shell only if neither the database nor its cache has the stamp', async () => {
+    const { world, host, reads, start, monitor, status } = setUp();
+    const directory = makeTemporaryDirectory();
+    onTestFinished(() => directory.remove());
+    const cache = { directory: directory.path, version: '1', log: SILENT_LOG };
+    const callShell = () => {
+      start(createCachedStorage(createDatabaseStorage(world.store), cache));
+      return status();
+    };
+    await monitor();
+    await callShell();
+    expect(reads).toEqual(['all']);
+    Object.assign(host, { facts: { aptStamp: 'second' }, apt: listed([TZDATA]) });
+    await callShell();
+    expect((await callShell()).m1.updates.host.total).toBe(1);
+    expect(reads).toEqual(['all', 'all']);
+  });
+});
+
+describe('monitoring', () => {
+  test('goes on while apt hangs, and does not ask twice', async () => {
+    const { reads, samples, monitor } = setUp({ answered: new Promise(() => undefined) });
+    await monitor();
+    await monitor();
+    expect(samples).toHaveLength(2);
+    expect(reads).toEqual(['all']);
+  });
+
+  test('records nothing about pending updates, and opens no incident', async () => {
+    const { world, samples, monitor } = setUp({ apt: listed([OPENSSL]) });
+    await monitor();
+    const timeline = await world.store.listTimeline({ cluster: 'prod' });
+    for (let pass = 0; pass < 3; pass += 1) await monitor();
+    expect(samples.at(-1)).toMatchObject({ isHealthy: true, findings: [] });
+    expect(samples.at(-1).hosts[0].pending.counts.host.security).toBe(1);
+    expect(await world.store.listTimeline({ cluster: 'prod' })).toEqual(timeline);
+    expect(await world.store.findOpenIncident('prod')).toBeNull();
+  });
+
+  test('dates the wait from the oldest security update that is still pending', async () => {
+    const { world, host, samples, monitor } = setUp();
+    const change = async (apt) => {
+      Object.assign(host, { facts: { aptStamp: String(world.clock.now) }, apt });
+      await monitor(HOUR_MS);
+      const at = world.clock.now;
+      await monitor();
+      return { at, since: samples.at(-1).hosts[0].securitySince };
+    };
+    const sudo = { ...OPENSSL, name: 'sudo' };
+    const first = await change(listed([OPENSSL]));
+    const second = await change(listed([OPENSSL, sudo]));
+    expect(second.since).toBe(first.at);
+    expect((await change({ kind: 'failed', text: 'E: broken' })).since).toBe(first.at);
+    expect((await change(listed([], []))).since).toBe(first.at);
+    expect((await change(listed([sudo]))).since).toBe(second.at);
+    expect((await change(listed([TZDATA, { ...sudo, scope: 'held' }]))).since).toBeNull();
+  });
+});
+
+describe('a service that runs a replaced library', () => {
+  const listKinds = ({ findings }) => findings.map(({ kind }) => kind);
+
+  test('makes a reboot due, and the card names it and says for how long', async () => {
+    const { world, host, status } = setUp({ services: ['dbus', 'ssh'] });
+    expect(listKinds(await status())).toEqual(['reboot-due', 'in-step']);
+    const since = new Date(world.clock.now).toISOString();
+    world.clock.now += 3 * DAY_MS;
+    host.facts = { aptStamp: 'second' };
+    const { text, m1 } = await status();
+    expect(m1).toMatchObject({ needsReboot: true, rebootDueSince: since, outdatedServices: ['dbus', 'ssh'] });
+    expect(text).toContain('it has been due for 3 d, and dbus and ssh still run replaced libraries');
+  });
+
+  test('no longer counts after its restart, which apt is not asked about', async () => {
+    const { world, host, reads, status } = setUp({ services: ['ssh'] });
+    await status();
+    host.services = [];
+    world.clock.now += MINUTE_MS;
+    expect(listKinds(await status())).toEqual(['in-step']);
+    expect(reads).toEqual(['all', 'services']);
+  });
+
+  test('no longer counts after a reboot, and still does if the services cannot be read', async () => {
+    const { world, host, status } = setUp({ services: ['ssh'] });
+    await status();
+    host.services = null;
+    world.clock.now += MINUTE_MS;
+    expect((await status()).m1.needsReboot).toBe(true);
+    host.facts = { bootId: 'second' };
+    expect((await status()).m1.needsReboot).toBe(false);
+  });
+
+  test('is looked for every hour on a host without apt', async () => {
+    const { reads, monitor } = setUp({ facts: { aptStamp: null } });
+    for (const afterMs of [0, 59 * MINUTE_MS, MINUTE_MS]) await monitor(afterMs);
+    expect(reads).toEqual(['services', 'services']);
+  });
+
+  test('is not ruled out by a probe without root, which still counts the updates', async () => {
+    const { status } = setUp({ facts: { program: { ...PROGRAM, uid: 1000 } }, apt: listed([TZDATA]) });
+    expect((await status()).m1).toMatchObject({ needsReboot: null, updates: { host: { total: 1 } } });
+  });
+});
+
+test("a new kernel's file dates the reboot without an earlier probe", async () => {
+  const installed = [...KERNELS.installed, { version: '6.12.2', installedAt: NOW - 2 * DAY_MS }];
+  const { text, m1 } = await setUp({ facts: { kernels: { ...KERNELS, installed }, clockOffsetMs: 0 } }).status();
+  expect(m1.rebootDueSince).toBe(new Date(NOW - 2 * DAY_MS).toISOString());
+  expect(text).toContain('it has been due for 2 d');
+});
