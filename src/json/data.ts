@@ -17,7 +17,7 @@ import { REBOOT_FORECASTS } from '../domain/plan/planned-instances.ts';
 import { RUN_STATES, STEP_STATES } from '../domain/run/run.ts';
 import { TIMELINE_KINDS } from '../domain/timeline/timeline.ts';
 import { MEMBER_STATES } from '../domain/cluster/member-state.ts';
-import { UNKNOWN_UPDATES_REASONS } from '../domain/host-updates/summary.ts';
+import { UNKNOWN_UPDATES_REASONS } from '../domain/diagnosis/host-updates.ts';
 
 export const text = z.string().min(1);
 export const timestamp = z

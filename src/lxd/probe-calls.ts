@@ -6,7 +6,7 @@
  * gain a new one. They have no `timeout` either, which would cost a process and, in some shells, a file on disk. Each
  * command that they run on the member has its own time limit.
  */
-import type { ReadingExtent } from '../domain/host-updates/readings.ts';
+import type { ReadingExtent } from '../domain/cluster/update-readings.ts';
 import type { MemberCall } from '../domain/plan/member-call.ts';
 import { buildCall } from './call.ts';
 

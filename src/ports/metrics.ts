@@ -7,7 +7,7 @@ import type { Severity } from '../domain/finding/finding.ts';
 import type { ClusterName, MemberName } from '../domain/common/ids.ts';
 import type { StepState } from '../domain/run/run.ts';
 import type { MemberState } from '../domain/cluster/member-state.ts';
-import type { HostUpdates } from '../domain/host-updates/summary.ts';
+import type { HostUpdates } from '../domain/diagnosis/host-updates.ts';
 
 /** The result of one cluster probe. */
 export interface ProbeMetrics {

@@ -1,5 +1,5 @@
 /** Reads a host's pending updates over a transport of its own, so that apt delays neither a probe nor a run. */
-import type { ReadingExtent } from '../domain/host-updates/readings.ts';
+import type { ReadingExtent } from '../domain/cluster/update-readings.ts';
 import type { ClusterConfig, Member } from '../domain/observation/cluster-config.ts';
 import type { HostUpdatesAnswer } from '../domain/observation/host-updates.ts';
 import { parseHostUpdates } from '../lxd/parse/pending-updates.ts';

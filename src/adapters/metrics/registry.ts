@@ -7,7 +7,7 @@ import { RUN_TYPES, type RunType } from '../../domain/common/operation-names.ts'
 import type { Platform } from '../../domain/common/person.ts';
 import { isRunInProgress, isEnded, RUN_STATES, type RunState } from '../../domain/run/run.ts';
 import { MEMBER_STATES } from '../../domain/cluster/member-state.ts';
-import type { HostUpdates } from '../../domain/host-updates/summary.ts';
+import type { HostUpdates } from '../../domain/diagnosis/host-updates.ts';
 import type { AlertMetrics, ProbeMetrics, Metrics } from '../../ports/metrics.ts';
 
 /** Values that are collected on each scrape instead of being stored. */

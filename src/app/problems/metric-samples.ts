@@ -7,7 +7,7 @@ import type { StepChange } from '../../ports/store.ts';
 import { groupBy } from '../../domain/common/group-by.ts';
 import type { OpenProblem, ProblemRecord } from '../../domain/problems/record.ts';
 import type { MemberStateSnapshot } from './member-states.ts';
-import { listHostUpdates } from '../../domain/host-updates/summary.ts';
+import { listHostUpdates } from '../../domain/diagnosis/host-updates.ts';
 
 export function toProbeSample(
   observation: ClusterObservation,

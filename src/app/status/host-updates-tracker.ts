@@ -6,7 +6,12 @@ import { setMaxListeners } from 'node:events';
 import pLimit from 'p-limit';
 import { hasLiveRead } from '../../domain/cluster/freshness.ts';
 import type { ClusterName } from '../../domain/common/ids.ts';
-import { advanceReading, findDueExtent, findReading, type ReadingCaller } from '../../domain/host-updates/readings.ts';
+import {
+  advanceReading,
+  findDueExtent,
+  findReading,
+  type ReadingCaller,
+} from '../../domain/cluster/update-readings.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import type { HostUpdatesReading } from '../../domain/observation/host-updates.ts';
 import type { ClusterObservation, MemberObservation } from '../../domain/observation/observation.ts';

@@ -28,7 +28,7 @@ import { loadRecord } from '../problems/stored-record.ts';
 import { buildReportedTriage } from '../../advice/adapt-advice.ts';
 import { listOfferedWarnings } from '../../domain/problems/acceptance.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
-import { listHostUpdates } from '../../domain/host-updates/summary.ts';
+import { listHostUpdates } from '../../domain/diagnosis/host-updates.ts';
 import { STATUS_POLICY } from './probe-cluster.ts';
 
 /** Probes the clusters concurrently and posts their cards in configuration order. */

@@ -24,7 +24,7 @@ import { assessImpact } from '../../domain/problems/instances.ts';
 import { showStatus, buildHistoryMessage } from '../status/status-command.ts';
 import { selectClusters } from '../context/cluster-lookup.ts';
 import { saveThreadSubject, SEVERAL_CLUSTERS } from '../routing/resolve-place.ts';
-import { listHostUpdates } from '../../domain/host-updates/summary.ts';
+import { listHostUpdates } from '../../domain/diagnosis/host-updates.ts';
 
 const CONCURRENCY = 8;
 /** A probe that takes longer is waiting for a host, and lets the next one start. */

@@ -1,5 +1,5 @@
 /** The hosts' pending updates, on the status card and in its JSON data. */
-import type { HostUpdates } from '../../domain/host-updates/summary.ts';
+import type { HostUpdates } from '../../domain/diagnosis/host-updates.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
 import type { StatusData } from '../../json/data.ts';
 import { listUpdatesLines } from '../../messages/cards/host-updates.ts';

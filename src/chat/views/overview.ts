@@ -20,7 +20,7 @@ import type { Triage } from '../../domain/remediation/triage.ts';
 import type { ActiveRun } from '../../domain/plan/actions.ts';
 import type { InstanceImpact } from '../../domain/cluster/impact.ts';
 import { clockTime } from '../../text/time.ts';
-import type { HostUpdates } from '../../domain/host-updates/summary.ts';
+import type { HostUpdates } from '../../domain/diagnosis/host-updates.ts';
 import { listUpdatesRemarks } from '../../messages/cards/host-updates.ts';
 
 export interface ClusterSummary {

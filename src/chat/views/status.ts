@@ -34,7 +34,7 @@ import { getPackaging, type Packaging } from '../../domain/observation/packaging
 import { findUnexplainedStops } from '../../domain/diagnosis/shared/unread-sources.ts';
 import { listAccepted, listUnaccepted } from '../../domain/problems/acceptance.ts';
 import { ACCEPTANCE_TEXT } from '../../messages/acceptance.ts';
-import type { HostUpdates } from '../../domain/host-updates/summary.ts';
+import type { HostUpdates } from '../../domain/diagnosis/host-updates.ts';
 import { hostUpdatesBlocks, hostUpdatesData } from './host-updates.ts';
 
 export interface StatusView {

@@ -1,6 +1,6 @@
 /** What the status card and the overview say about the hosts' pending updates. */
 import { groupBy } from '../../domain/common/group-by.ts';
-import type { HostUpdates, UnknownUpdates, UpdateCount } from '../../domain/host-updates/summary.ts';
+import type { HostUpdates, UnknownUpdates, UpdateCount } from '../../domain/diagnosis/host-updates.ts';
 import type { UpdateScope } from '../../domain/observation/host-updates.ts';
 import { joinSentences, listTruncated, quoteOutput } from '../../text/grammar.ts';
 import { formatElapsed } from '../../text/time.ts';

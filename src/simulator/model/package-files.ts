@@ -1,4 +1,5 @@
 /** Writes the files from which a member's scripts learn about its system, its kernels and what its services have loaded. */
+import { buildListFiles } from './package-lists.ts';
 import type { HostPackages, SimulatedMember } from './types.ts';
 import type { World } from './world.ts';
 
@@ -24,6 +25,7 @@ export function writePackageFiles(world: World, member: SimulatedMember, package
   update('etc/os-release', `ID=${packages.system}\n`);
   update('var/lib/dpkg/status', records.join('\n'));
   update('var/lib/apt/daily_lock', '');
+  for (const [path, content] of Object.entries(buildListFiles(world.state.now))) update(path, content);
   update('proc/sys/kernel/osrelease', `${packages.runningKernel}\n`);
   for (const { version, hasInitrd } of packages.kernels) {
     update(`boot/vmlinuz-${version}`, '');

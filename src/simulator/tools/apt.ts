@@ -15,6 +15,7 @@ import {
   selectPackages,
   testDpkgLock,
 } from '../model/packages.ts';
+import { SECURITY_INDEX, SECURITY_SUITE } from '../model/package-lists.ts';
 import type { HostPackages, PackageOffer } from '../model/types.ts';
 import { type ToolCall, type ToolContext, toolError, toolOutput, type ToolReply, type ToolResult } from './tool.ts';
 
@@ -80,7 +81,7 @@ function select(context: ToolContext, call: AptCall): readonly PackageOffer[] {
 }
 
 function getSuite({ isSecurity }: Pick<PackageOffer, 'isSecurity'>): string {
-  return isSecurity ? 'stable-security' : 'stable-updates';
+  return isSecurity ? SECURITY_SUITE : 'stable-updates';
 }
 
 function simulate(context: ToolContext, call: AptCall): ToolResult {
@@ -130,6 +131,7 @@ function check({ member }: ToolContext): ToolResult {
 export function aptGet(context: ToolContext, { argv }: ToolCall): ToolReply {
   const call = parseAptCall(argv);
   if (call.isSimulation) return simulate(context, call);
+  if (call.verb === 'indextargets') return toolOutput(`${SECURITY_SUITE} ${context.root}/${SECURITY_INDEX}\n`);
   const command = { update: updateLists, download, upgrade: install, check }[call.verb];
   return command?.(context, call) ?? toolError(`E: Invalid operation ${call.verb}`, APT_FAILED);
 }

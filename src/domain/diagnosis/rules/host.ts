@@ -12,7 +12,7 @@ import { memberNames } from '../../common/ids.ts';
 import { toSingleLine } from '../../common/truncate.ts';
 import { createFinding, type Finding } from '../../finding/finding.ts';
 import type { HostParams } from '../../finding/kinds/host.ts';
-import { listOutdatedServices } from '../../host-updates/readings.ts';
+import { listOutdatedServices } from '../../cluster/update-readings.ts';
 import { normalizeAddress } from '../../observation/cluster-address.ts';
 import type { KnownProblem, ProblemEnd } from '../../observation/known-problems.ts';
 import { isSupported, type LogFact, type MemberObservation } from '../../observation/observation.ts';

@@ -4,11 +4,11 @@
  * Invariant: a host has counts only if apt has listed them in its current state, from current security lists.
  */
 import type { MemberName } from '../common/ids.ts';
-import { findRebootDueSince, needsReboot } from '../diagnosis/shared/reboot-need.ts';
+import { findRebootDueSince, needsReboot } from './shared/reboot-need.ts';
 import type { HostUpdatesReading, PendingPackage, SecurityLists, UpdateScope } from '../observation/host-updates.ts';
 import type { ClusterObservation, MemberObservation } from '../observation/observation.ts';
 import { DAY_MS } from '../time/units.ts';
-import { areServicesRead, findReading, listOutdatedServices } from './readings.ts';
+import { areServicesRead, findReading, listOutdatedServices } from '../cluster/update-readings.ts';
 
 export const UNKNOWN_UPDATES_REASONS = [
   'unreachable',
