@@ -96,7 +96,7 @@ export interface Lockstep {
   stop(): Promise<void>;
 }
 
-/** apt needs about 2 s. A slower host's count is in the next `status`. */
+/** The count of a host whose apt needs longer is in the next `status`. */
 const HOST_UPDATES_WAIT_MS = 5_000;
 
 export async function createLockstep(options: LockstepOptions): Promise<Result<Lockstep, Problem>> {

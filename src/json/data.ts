@@ -90,7 +90,7 @@ const updateCount = z
   .strictObject({ total: count.describe('Includes the security updates.'), security: count })
   .meta({ id: 'UpdateCount' });
 
-const hostUpdates = z.strictObject({
+const hostStatus = z.strictObject({
   member: text,
   updates: z
     .strictObject({ host: updateCount, cluster: updateCount, held: updateCount })
@@ -128,7 +128,7 @@ const status = z.strictObject({
       instances: count.nullable(),
     }),
   ),
-  hosts: z.array(hostUpdates).describe('The pending updates of each member.'),
+  hosts: z.array(hostStatus).describe('The pending updates of each member.'),
   checks,
   remediation,
   unchecked: z

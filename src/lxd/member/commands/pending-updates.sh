@@ -11,6 +11,9 @@
 . lib/pending-updates.sh
 . probe/frame.sh
 
+# The free space that apt's temporary cache requires, of which it takes less than a tenth: 1 GiB.
+APT_CACHE_FREE_BYTES=1073741824
+
 define_pending_updates() {
   describe none read
   required nonce is_nonce; nonce=$value
@@ -29,10 +32,11 @@ run_pending_updates() {
   print_frame
 }
 
-# Without lists, apt reports neither updates nor an error. The files of a source that was removed do not count.
+# print_security_lists APT_OPTION...: without lists, apt reports neither updates nor an error. The files of a source that
+# was removed do not count.
 # shellcheck disable=SC2016,SC2086 # apt expands its own format, and the options are split on purpose.
 print_security_lists() {
-  targets=$(apt-get $READ_ONLY_APT_OPTIONS indextargets --no-release-info --format '$(RELEASE) $(FILENAME)' \
+  targets=$(apt-get $READ_ONLY_APT_OPTIONS "$@" indextargets --no-release-info --format '$(RELEASE) $(FILENAME)' \
     'Created-By: Packages') || return 1
   printf '%s\n' "$targets" | while read -r suite list_file; do
     case $suite in *-security) set -- "$list_file"* ;; *) continue ;; esac
@@ -46,17 +50,24 @@ print_security_lists() {
   done | sort -u
 }
 
+# Without a cache, each call of apt parses all lists again. The host's own cache must not be written.
+print_cache_option() {
+  stat -f -c '%a %S' "$parts_dir" | awk -v needed="$APT_CACHE_FREE_BYTES" '{ exit !($1 * $2 >= needed) }' || return 0
+  echo "-o Dir::Cache::pkgcache=$parts_dir/pkgcache.bin"
+}
+
 # A package that is only installed as a new dependency is not an update.
 # shellcheck disable=SC2086 # The options and names are split on purpose.
 print_host_updates() {
-  print_security_lists && print_pending_updates >"$parts_dir/pending" || return 1
+  cache_option=$(print_cache_option)
+  print_security_lists $cache_option && print_pending_updates $cache_option >"$parts_dir/pending" || return 1
   pending=$(cat "$parts_dir/pending") kept=$(print_kept_packages)
   allowed=$pending kept_policies=
   if echo "$pending" | grep -q ' cluster$'; then
     print_selection_preferences >"$parts_dir/selection.pref"
-    allowed=$(print_pending_updates -o "Dir::Etc::Preferences=$parts_dir/selection.pref") || return 1
+    allowed=$(print_pending_updates $cache_option -o "Dir::Etc::Preferences=$parts_dir/selection.pref") || return 1
   fi
-  [ -z "$kept" ] || kept_policies=$(apt-cache $READ_ONLY_APT_OPTIONS policy $kept) || return 1
+  [ -z "$kept" ] || kept_policies=$(apt-cache $READ_ONLY_APT_OPTIONS $cache_option policy $kept) || return 1
   {
     echo "$kept_policies" | parse_security_updates | sed 's/^/security /'
     echo "$allowed" | sed 's/^/allowed /'
