@@ -4,6 +4,11 @@ import { createHostUpdatesTracker, withHostUpdates } from '../../../src/app/stat
 import { withRunHistory } from '../../../src/app/status/run-history.ts';
 import { createDatabaseStorage } from '../../../src/app/status/stored-host-updates.ts';
 import { watchOnce } from '../../../src/app/watch/watch-once.ts';
+import { diagnose } from '../../../src/advice/triage.ts';
+import { MAX_CARD_LINES } from '../../../src/chat/budget.ts';
+import { toOverviewRow } from '../../../src/chat/views/overview.ts';
+import { NO_IMPACT } from '../../../src/domain/cluster/impact.ts';
+import { listHostUpdates } from '../../../src/domain/diagnosis/host-updates.ts';
 import { createCachedStorage } from '../../../src/cli/query/host-updates-cache.ts';
 import { DAY_MS, HOUR_MS } from '../../../src/domain/time/units.ts';
 import { INITIAL_WATCH_STATE } from '../../../src/domain/watch/watch-state.ts';
@@ -12,6 +17,7 @@ import { aCluster } from '../../support/observation/cluster.ts';
 import { buildObservation, NOW, UNREACHABLE } from '../../support/observation/observation.ts';
 import { SILENT_LOG } from '../../support/system/silent-log.ts';
 import { makeTemporaryDirectory } from '../../support/system/temporary-directory.ts';
+import { countCardLines } from '../../tools/gallery/budget.ts';
 import { createWorld } from '../world.ts';
 
 const CLUSTER = { ...aCluster(), watchEveryMs: 60_000 };
@@ -73,6 +79,7 @@ function setUp(m1 = {}) {
     },
     async status() {
       const { message, data } = (await world.type('alice', 'status prod')).find(({ data }) => data?.kind === 'status');
+      expect(countCardLines(message)).toBeLessThanOrEqual(MAX_CARD_LINES.status);
       return { text: JSON.stringify(message), findings: data.findings, m1: data.hosts[0] };
     },
   };
@@ -148,6 +155,28 @@ describe('status', () => {
     answer();
     expect((await status()).m1.updates.host.total).toBe(1);
   });
+});
+
+test.each([
+  [{ apt: listed([OPENSSL, TZDATA]) }, 'later', ['pending updates: 2 (1 security) on m1']],
+  [{ apt: listed([], []) }, 'none', ['pending updates unknown on m1']],
+  [{ services: ['ssh'] }, 'later', ['reboot due on m1 for 2 h']],
+  [{}, 'none', []],
+])("a healthy cluster's row in the overview has the remarks for %j", async (host, attention, remarks) => {
+  const { world, status } = setUp(host);
+  await status();
+  world.clock.now += 2 * HOUR_MS;
+  const observation = await world.deps.prober.probe(CLUSTER);
+  const row = toOverviewRow('prod', {
+    diagnosis: diagnose(observation, world.deps.releases),
+    hosts: listHostUpdates(observation),
+    impact: NO_IMPACT,
+    incident: null,
+    run: null,
+    updates: [],
+    alerts: 'on',
+  });
+  expect(row).toMatchObject({ health: 'ok', attention, remarks });
 });
 
 describe('apt is asked again', () => {
