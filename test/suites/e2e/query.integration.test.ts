@@ -27,6 +27,12 @@ describe.skipIf(process.platform !== 'linux')('lockstep status', () => {
     expect(watched.filter((name) => functions.has(name))).toEqual(['showStatus']);
   });
 
+  test("gives each host's pending updates", async () => {
+    const { results } = await query('status');
+    const upToDate = { updates: { host: { total: 0 } }, updatesUnknown: null, needsReboot: false };
+    expect(results[0].hosts).toMatchObject(['m1', 'm2', 'm3'].map((member) => ({ member, ...upToDate })));
+  });
+
   test('can run as part of another command', async () => {
     const write = vi.spyOn(process.stdout, 'write').mockImplementation((_text, done) => {
       done();
