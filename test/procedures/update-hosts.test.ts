@@ -164,7 +164,7 @@ describe('site checks', () => {
   test('are named on the card', () => {
     expect(summarizePlan(requirePlan(plan('reboot', { hosts: withChecks('ready') })))).toContainEqual([
       'Site checks',
-      'before-stop on m2, and after-start on m2, from /etc/lockstep/checks.',
+      'before-stop and after-start on m2.',
     ]);
   });
 

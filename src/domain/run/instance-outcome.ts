@@ -52,6 +52,14 @@ function hasUnknownOutcome(run: Run): boolean {
   );
 }
 
+/** Whether an evacuation or a restore is done, and no other has been sent or was only marked as done. */
+function areMovesDone(run: Run): boolean {
+  const sent = listRunSteps(run).filter(
+    ({ call, record }) => (call.kind === 'evacuate' || call.kind === 'restore') && record.attempts > 0,
+  );
+  return sent.length > 0 && sent.every(({ record }) => record.state === 'done' && record.takenBy === undefined);
+}
+
 /** Until all steps are done, only an instance that runs where it is not recorded differs from the plan. */
 export function compareInstances(
   run: Run,
@@ -97,10 +105,13 @@ export function compareInstances(
   // Nothing starts on an evacuated member, so its host need not answer.
   const evacuated = listStillEvacuated(run);
   const isOnEvacuated = (name: string): boolean => evacuated.includes(locations.get(name) ?? '');
-  const stopped = [...wanted].filter(
-    (name) =>
-      locations.has(name) && (isRead(name) || isOnEvacuated(name)) && !copies.has(name) && !isChangedByUser(name),
-  );
+  const haveMovesEnded = areMovesDone(run);
+  // A step that is done has seen the instances run where it has moved them.
+  const isStoppedByUser = (name: string): boolean =>
+    haveMovesEnded && !isOnEvacuated(name) && placement.stopped !== null && getState(name) === 'stopped';
+  const stopped = [...wanted]
+    .filter((name) => locations.has(name) && (isRead(name) || isOnEvacuated(name)) && !copies.has(name))
+    .filter((name) => !isChangedByUser(name) && !isStoppedByUser(name));
   return [differing, stopped, unread].flat().length === 0 ? [] : [{ code: 'instances', differing, stopped, unread }];
 }
 

@@ -22,7 +22,7 @@ const SENTENCES: Readonly<Record<LeftChange['change'], (words: Words, pkg: Packa
     `The planned ${pkg.product} ${pkg.hasSnapd ? 'revision' : 'version'} ${was} installed on ${names}.`,
   updated: ({ names }) => `The updates are installed on ${names}.`,
   'updates-unfinished': ({ names, detail }, pkg) =>
-    `The updates may be partly installed on ${names}, so do not reboot it until "dpkg --audit" lists nothing. apt's log is ${pkg.commonDir}/lockstep/${detail}/apt.log.`,
+    `Do not reboot ${names} until "dpkg --audit" lists nothing: its updates may be partly installed. apt's log is ${pkg.commonDir}/lockstep/${detail}/apt.log.`,
   'site-check': ({ names }) => `The site check before-stop has run on ${names}, and nothing has undone its changes.`,
   counts: ({ were }) => `The recorded API extension counts ${were} changed.`,
   'database-discarded': ({ names, were }) => `The database files on ${names} ${were} discarded; the backup has them.`,

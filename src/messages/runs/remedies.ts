@@ -93,11 +93,11 @@ function getRemedies(pkg: Packaging): Readonly<Record<string, StepRemedy>> {
     'updates-busy': WAIT,
     'updates-changed': STAGE_AGAIN,
     'updates-conflict': STAGE_AGAIN,
-    'updates-failed': { fix: "fix the cause that apt's log shows, or remove the package that fails" },
+    'updates-failed': { fix: 'fix the cause, or remove that package' },
     'updates-gone': STAGE_AGAIN,
     'updates-interrupted': { alternative: 'That finishes the installation.' },
     'updates-no-space': {
-      fix: 'free space where "df -h" shows none, for example by purging an old kernel with "dpkg --purge"',
+      fix: 'free space, in /boot by purging an old kernel',
     },
     'updates-replaced': STAGE_AGAIN,
     unkillable: { fix: 'check "dmesg" on the member' },

@@ -1,9 +1,10 @@
 /** Text that several procedures use on their cards, and the refusals of their shared guards. */
+import { groupBy } from '../../domain/common/group-by.ts';
 import { memberNames } from '../../domain/common/ids.ts';
 import { SITE_CHECK_NAMES } from '../../domain/observation/maintenance-facts.ts';
 import type { Plan } from '../../domain/plan/plan.ts';
 import type { PlanStage } from '../../domain/plan/step.ts';
-import { listTruncated, inflect, plural } from '../../text/grammar.ts';
+import { inflect, listAll, listTruncated, plural } from '../../text/grammar.ts';
 import type { InstanceFate } from '../../domain/maintenance/stop-results.ts';
 import { formatFate, formatInstance, listInstances } from '../../text/stop-gate.ts';
 import type { StepKind } from '../../domain/plan/step-kinds.ts';
@@ -92,9 +93,12 @@ export function formatSiteChecks({ stages }: Plan): string {
   const steps = stages.flatMap((stage) => stage.steps);
   const checks = SITE_CHECK_NAMES.flatMap((name) => {
     const members = memberNames(steps.filter(({ call }) => call.kind === 'site-check' && call.name === name));
-    return members.length === 0 ? [] : [`${name} on ${listTruncated(members)}`];
+    return members.length === 0 ? [] : [{ name, on: listTruncated(members.toSorted()) }];
   });
-  return checks.length === 0 ? '' : `${checks.join(', and ')}, from ${SITE_CHECKS_DIR}.`;
+  const clauses = groupBy(checks, ({ on }) => on).map(
+    (same) => `${listAll(same.map(({ name }) => name))} on ${same[0]?.on}`,
+  );
+  return clauses.length === 0 ? '' : `${clauses.join(', and ')}.`;
 }
 
 export function formatUnknownRebootNeed(members: readonly string[]): string {

@@ -1,20 +1,21 @@
 /** Text of the operation `update-hosts`. */
+import { memberNames } from '../../domain/common/ids.ts';
 import { getPackaging } from '../../domain/observation/packaging.ts';
 import type { UpdateHostsTypes } from '../../domain/plan/operations/host-updates.ts';
-import { type HostResult, type Installation, type NameList, readHostResult } from '../../domain/run/host-results.ts';
+import { type HostResult, type NameList, readHostResult } from '../../domain/run/host-results.ts';
 import type { StepRecord } from '../../domain/run/run.ts';
-import { inflect, joinSentences, listTruncated, plural } from '../../text/grammar.ts';
+import { joinSentences, listTruncated, plural } from '../../text/grammar.ts';
 import type { RefusalMessages } from '../../text/refusal-messages.ts';
 import type { ProcedureMessages } from '../procedure.ts';
-import { describeReboots, formatEvacuatedHosts, formatHostOrder, listExpecting } from '../shared/host-messages.ts';
+import { describeReboots, formatEvacuatedHosts, listExpecting } from '../shared/host-messages.ts';
 import { formatHostStageTitle } from '../shared/messages.ts';
 import {
   formatCounts,
-  formatDaemonHint,
   formatLeftOut,
   formatMissingSecuritySource,
   formatPackageFile,
   groupHosts,
+  listLeftOutReasons,
   listNotable,
   listPackageParagraphs,
 } from './package-messages.ts';
@@ -30,14 +31,13 @@ export const UPDATE_HOSTS_MESSAGES: ProcedureMessages<'update-hosts'> = {
   describe(plan, { details, options }) {
     const { updates } = details;
     const reboots = describeReboots(plan, details, options);
-    const leftOut = joinSentences(formatLeftOut(updates), formatDaemonHint(updates, getPackaging(plan).product));
-    const warnings = [formatMissingSecuritySource(updates), leftOut].filter((text) => text !== null);
+    const warnings = [formatMissingSecuritySource(updates), formatLeftOut(updates, getPackaging(plan).product)];
     return {
       ...reboots,
       action: formatAction(details),
-      rollback: 'None: packages are not downgraded. The first failure pauses the run before the next host.',
-      warnings: [...warnings.filter((text) => text !== ''), ...reboots.warnings],
-      details: [...listPackageParagraphs(updates), HOW_INSTALLED, ...reboots.details],
+      rollback: 'None. The first failure pauses the run.',
+      warnings: [...warnings.filter((text) => text !== null), ...reboots.warnings],
+      details: [...listPackageParagraphs(updates), ...listLeftOutReasons(updates), HOW_INSTALLED, ...reboots.details],
     };
   },
   attachment: ({ cluster }, { details }) => ({
@@ -61,8 +61,8 @@ export const UPDATE_HOSTS_REFUSALS: RefusalMessages<'no-updates'> = {
     joinSentences(
       `There are no ${isSecurityOnly ? 'security ' : ''}updates to install on ${listTruncated(updates.map(({ member }) => member))}, and no reboot is known to be due.`,
       formatMissingSecuritySource(updates),
-      formatLeftOut(updates),
-      formatDaemonHint(updates, pkg.product),
+      formatLeftOut(updates, pkg.product),
+      ...listLeftOutReasons(updates),
     ),
 };
 
@@ -79,65 +79,103 @@ function formatRebootCount({ hosts, updates }: UpdateDetails): string {
 function formatAction(details: UpdateDetails): string {
   const notable = listNotable(details.updates);
   const expected = listExpecting(details, 'reboot');
+  const order = details.hosts.length === 1 ? '' : ', one host at a time';
   return joinSentences(
-    `Install ${formatCounts(details.updates)}.`,
-    notable.length === 0 ? null : `That includes ${listTruncated(notable)}.`,
-    details.hosts.length === 1
-      ? 'The host then reboots if that is due.'
-      : `The run takes the hosts${formatHostOrder(details).slice(1)}, and reboots each if that is due.`,
+    `Install ${formatCounts(details.updates)}${order}.`,
+    notable.length === 0 ? null : `Notable: ${listTruncated(notable)}.`,
     expected.length === 0 ? 'No reboot is expected.' : `Expected to reboot: ${listTruncated(expected)}.`,
     formatEvacuatedHosts(details),
   );
 }
 
-/** A card has room for this many different results. The JSON output has all. */
-const MAX_RESULTS = 8;
+/** Beyond this many different texts for one fact, the hosts share a summary. Details and the JSON have each host's. */
+const MAX_VARIANTS = 3;
 
+interface HostOutcome extends HostResult {
+  readonly approved: number;
+}
+
+/** Each fact stands once, with the hosts for which it holds. */
 function formatResult({ updates }: UpdateDetails, steps: readonly StepRecord[]): string {
-  const groups = groupHosts(updates, ({ member, packages }) =>
-    formatHostResult(readHostResult(steps, member), packages.length),
-  );
-  const others = groups.slice(MAX_RESULTS).flatMap(({ members }) => members);
-  return [
-    ...groups.slice(0, MAX_RESULTS).map(({ members, text }) => `${listTruncated(members)}: ${text}`),
-    ...(others.length === 0 ? [] : [`For ${listTruncated(others)}, see this run's JSON output.`]),
-  ].join('\n');
+  const hosts = updates.map(({ member, packages }) => ({
+    ...readHostResult(steps, member),
+    approved: packages.length,
+  }));
+  const uncounted = memberNames(hosts.filter(({ pending }) => pending === null)).toSorted();
+  const lines = [
+    ...listOutcomes(hosts),
+    ...listNamed(
+      hosts,
+      ({ installation }) => installation?.present,
+      (on, names) => `Already up to date on ${on}: ${names}.`,
+    ),
+    ...listNamed(
+      hosts,
+      ({ installation }) => installation?.skipped,
+      (on, names) => `Held or kept back by apt on ${on}, and not installed: ${names}.`,
+    ),
+    ...listNamed(
+      hosts,
+      ({ installation }) => installation?.kept,
+      (on, names) => `Changed configuration kept on ${on}. Compare it with ${names}.`,
+    ),
+    ...listNamed(
+      hosts,
+      ({ pending }) => pending ?? undefined,
+      (on, names) => `Still pending on ${on}: ${names}.`,
+    ),
+  ];
+  if (uncounted.length > 0)
+    return [
+      ...lines,
+      `What is still pending on ${listTruncated(uncounted)} is unknown, because the package lists could not be fetched.`,
+    ].join('\n');
+  return [...lines, ...(hosts.every(({ pending }) => pending?.count === 0) ? ['Nothing is pending.'] : [])].join('\n');
 }
 
 const REBOOT_OUTCOMES: Readonly<Record<NonNullable<HostResult['reboot']>, string>> = {
   done: 'rebooted',
   'not-due': 'no reboot was due',
-  'not-decidable': 'not rebooted, because Lockstep cannot tell whether its kernel is current',
+  'not-decidable': 'not rebooted, because Lockstep cannot tell whether the running kernel is current',
 };
 
-function formatHostResult({ installation, reboot, pending }: HostResult, approved: number): string {
-  const unreported = approved === 0 ? 'nothing to install' : 'the installation was not confirmed';
-  const installed = installation === null ? unreported : `${plural(installation.installed, 'package')} installed`;
-  return joinSentences(
-    `${installed}${reboot === null ? '' : `, ${REBOOT_OUTCOMES[reboot]}`}.`,
-    ...(installation === null ? [] : listExceptions(installation)),
-    formatPending(pending),
+function listOutcomes(hosts: readonly HostOutcome[]): readonly string[] {
+  const format = (host: HostOutcome, installed: string): string =>
+    host.reboot === null ? installed : `${installed}, ${REBOOT_OUTCOMES[host.reboot]}`;
+  const exact = groupHosts(hosts, (host) => format(host, formatInstalled(host)));
+  const counts = hosts.flatMap(({ installation }) => installation?.installed ?? []);
+  const range = `${Math.min(...counts)} to ${Math.max(...counts)} packages installed`;
+  const summed = groupHosts(hosts, (host) => format(host, host.installation === null ? formatInstalled(host) : range));
+  return (exact.length > MAX_VARIANTS ? summed : exact).map(
+    ({ members, text }) => `${listTruncated(members)}: ${text}.`,
   );
 }
 
-function listExceptions({ present, skipped, kept }: Installation): readonly (string | null)[] {
-  const files = inflect(kept.count, 'file', 'files');
-  return [
-    present.count === 0 ? null : `Already up to date: ${formatNames(present)}.`,
-    skipped.count === 0 ? null : `Not installed, because apt now holds or keeps back: ${formatNames(skipped)}.`,
-    kept.count === 0 ? null : `Changed configuration ${files} kept; compare with ${formatNames(kept)}.`,
-  ];
+function formatInstalled({ installation, approved }: HostOutcome): string {
+  if (installation !== null) return `${plural(installation.installed, 'package')} installed`;
+  return approved === 0 ? 'nothing to install' : 'the installation was not confirmed';
 }
 
-function formatPending(pending: HostResult['pending']): string {
-  if (pending === null) return 'What is still pending is unknown, because the package lists could not be fetched.';
-  if (pending.count === 0) return 'Nothing is pending.';
-  return `Still pending: ${formatNames(pending)} (${pending.security} security).`;
+/** Has a line for each group of hosts with the same names. */
+function listNamed(
+  hosts: readonly HostOutcome[],
+  select: (host: HostOutcome) => (NameList & { readonly security?: number }) | undefined,
+  format: (members: string, names: string) => string,
+): readonly string[] {
+  const named = hosts.flatMap((host) => {
+    const list = select(host);
+    return list === undefined || list.count === 0 ? [] : [{ member: host.member, list }];
+  });
+  const groups = groupHosts(named, ({ list }) =>
+    list.security === undefined ? formatNames(list) : `${formatNames(list)} (${list.security} security)`,
+  );
+  if (groups.length <= MAX_VARIANTS) return groups.map(({ members, text }) => format(listTruncated(members), text));
+  return [format(listTruncated(memberNames(named).toSorted()), "each host's list in this run's JSON output")];
 }
 
-const MAX_NAMES = 4;
+const MAX_NAMES = 3;
 
 function formatNames({ count, names }: NameList): string {
-  const shown = names.slice(0, MAX_NAMES);
+  const shown = names.slice(0, count > MAX_NAMES ? MAX_NAMES - 1 : count);
   return listTruncated(count > shown.length ? [...shown, `${count - shown.length} more`] : shown);
 }

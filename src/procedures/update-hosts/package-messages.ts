@@ -7,7 +7,7 @@ import {
   type LeftOutPackage,
   type StagedPackage,
 } from '../../domain/plan/operations/host-updates.ts';
-import { inflect, listAll, listTruncated, plural } from '../../text/grammar.ts';
+import { listAll, listTruncated, plural } from '../../text/grammar.ts';
 
 export interface HostGroup {
   readonly members: readonly MemberName[];
@@ -18,9 +18,11 @@ export function groupHosts<Host extends { readonly member: MemberName }>(
   hosts: readonly Host[],
   format: (host: Host) => string,
 ): readonly HostGroup[] {
-  const described = hosts.map((host) => ({ member: host.member, text: format(host) }));
+  const described = hosts
+    .map((host) => ({ member: host.member, text: format(host) }))
+    .toSorted((a, b) => a.member.localeCompare(b.member, 'en', { numeric: true }));
   return groupBy(described, ({ text }) => text).map((same) => ({
-    members: memberNames(same).toSorted(),
+    members: memberNames(same),
     text: same[0]?.text ?? '',
   }));
 }
@@ -75,26 +77,28 @@ const WHY_LEFT_OUT: Readonly<Record<LeftOutPackage['reason'], string>> = {
   'not-security': 'no security update',
 };
 
-/** Returns null if nothing was left out. Only a count stands for what `--security` has excluded. */
-export function formatLeftOut(updates: readonly HostUpdates[]): string | null {
+/** Names the security updates first. Only a count stands for what `--security` has excluded. */
+export function formatLeftOut(updates: readonly HostUpdates[], product: string): string | null {
   const all = updates.flatMap(({ leftOut }) => leftOut);
-  const clauses = LEFT_OUT_REASONS.flatMap((reason) => {
-    const names = [...new Set(all.filter((each) => each.reason === reason).map(({ name }) => name))];
-    if (names.length === 0) return [];
-    if (reason === 'not-security')
-      return [`${plural(names.length, 'update')} that ${inflect(names.length, 'is', 'are')} not for security`];
-    return [`${listTruncated(names)} (${WHY_LEFT_OUT[reason]})`];
-  });
-  if (clauses.length === 0) return null;
-  const security = [...new Set(all.filter(({ isSecurity }) => isSecurity).map(({ name }) => name))];
-  const urgency = ` A security update stays pending for ${listTruncated(security)}.`;
-  return `Left out: ${clauses.join('; ')}.${security.length === 0 ? '' : urgency}`;
+  const listNames = (matches: (each: LeftOutPackage) => boolean): readonly string[] => [
+    ...new Set(all.filter(matches).map(({ name }) => name)),
+  ];
+  const excluded = listNames(({ reason }) => reason === 'not-security').length;
+  const named = listTruncated([
+    ...listNames(({ isSecurity }) => isSecurity).map((name) => `${name} (security)`),
+    ...listNames(({ isSecurity, reason }) => !isSecurity && reason !== 'not-security'),
+    ...(excluded === 0 ? [] : [plural(excluded, 'non-security update')]),
+  ]);
+  const hasDaemon = all.some(({ name }) => /^(?:incus|lxd)(?:-|$)/.test(name));
+  return all.length === 0 ? null : `Left out: ${named}.${hasDaemon ? ` Use "upgrade" for ${product}.` : ''}`;
 }
 
-/** Returns the pointer to `upgrade` if the daemon's own package was left out. */
-export function formatDaemonHint(updates: readonly HostUpdates[], product: string): string | null {
-  const hasDaemon = updates.some(({ leftOut }) => leftOut.some(({ name }) => /^(?:incus|lxd)(?:-|$)/.test(name)));
-  return hasDaemon ? `Use "upgrade" for ${product}.` : null;
+export function listLeftOutReasons(updates: readonly HostUpdates[]): readonly string[] {
+  const all = updates.flatMap(({ leftOut }) => leftOut);
+  return LEFT_OUT_REASONS.filter((reason) => reason !== 'not-security').flatMap((reason) => {
+    const names = [...new Set(all.filter((each) => each.reason === reason).map(({ name }) => name))];
+    return names.length === 0 ? [] : [`${listTruncated(names)}: ${WHY_LEFT_OUT[reason]}.`];
+  });
 }
 
 export function formatMissingSecuritySource(updates: readonly HostUpdates[]): string | null {

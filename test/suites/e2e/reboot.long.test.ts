@@ -39,7 +39,7 @@ describe.skipIf(process.platform !== 'linux')('on the simulator', () => {
       appendFileSync(cluster.config, '    reboot: {settleTime: 1s}\n');
       await cluster.type('alice', 'reboot rehearsal --needed');
       expect(only(await cluster.type('bob', 'approve'), 'refusal').reasons).toMatchObject([{ code: 'confirm-stop' }]);
-      await expectRun(cluster.type('bob', 'approve --confirm-stop 4'), 'succeeded');
+      await expectRun(cluster.type('bob', 'approve --confirm-stop 6'), 'succeeded');
       expect(countReboots(cluster)).toEqual([1, 0, 1]);
       expect(listRunning(cluster)).toEqual(AT_HOME);
       const again = only(await cluster.type('alice', 'reboot rehearsal --needed'), 'refusal');

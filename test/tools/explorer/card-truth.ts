@@ -52,15 +52,11 @@ export function judgeHeadline(headline: string, members: MemberTruths): string |
 /** Shorter sentences, such as `None.`, can belong to different fields. */
 const MIN_SENTENCE_LENGTH = 20;
 
-const HOST_RESULT = new RegExp(String.raw`^\s*${NAMES}: (?:\d+ packages? installed|nothing to install)`);
-
 /** Returns what is wrong with the prose of a card or a reply, or null. */
 export function judgeMessage(message: Message): string | null {
   const blocks = message.blocks.filter(({ kind }) => ['heading', 'text'].includes(kind));
   const lines = renderMessage({ ...message, blocks, actions: [] }, { width: Infinity, style: PLAIN });
   const sentences = lines
-    // The results of two hosts can have the same sentence.
-    .filter((line) => !HOST_RESULT.test(line))
     // A refusal can quote the same script for two members.
     .flatMap((line) => splitSentences(line.replaceAll(/sudo sh -c '[^']*'/g, '').trim()))
     .map((sentence) => sentence.replace(/^\W*(?:(?:prod|Detected|Reopened|Problem|Now \w+): )?|\.$/g, '').toLowerCase())

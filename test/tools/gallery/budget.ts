@@ -15,6 +15,9 @@ const GRID_WIDTH = 36;
 /** A header, and one row each for the members that are done, the current one, and those that wait. */
 const PROGRESS_TABLE_LINES = 4;
 
+/** The plan of a host update also has the notable packages, what was left out, the expected reboots and the site checks. */
+const HOST_UPDATE_LINES = 7;
+
 const PROBLEM_LINES = 6;
 const NEXT_STEP_LINES = 2;
 
@@ -29,8 +32,11 @@ const LINE_BUDGETS: Readonly<Record<string, number>> = {
 
 /** Returns null for messages that have no line budget, such as lists, files and explanations. */
 export function getLineBudget({ id, views, rendered }: Pick<CardSample, 'id' | 'views' | 'rendered'>): number | null {
+  if (/^(?:updates|procedure-update-hosts)-(?:.*-)?plan$/.test(id ?? ''))
+    return MAX_CARD_LINES.plan + HOST_UPDATE_LINES;
+  if (/^updates-.*paused$/.test(id ?? '')) return MAX_CARD_LINES.plan + PROGRESS_TABLE_LINES;
   // These say in full what a run has changed or what must follow it, which can take as long as its plan.
-  if (/^procedure-.*-(?:paused|succeeded)$/.test(id ?? '')) return MAX_CARD_LINES.plan;
+  if (/^(?:procedure|updates)-.*(?:paused|succeeded)$/.test(id ?? '')) return MAX_CARD_LINES.plan;
   // An incident card with an Approve button is the whole approval card, below the problem and its impact.
   const asksForApproval = rendered.message.actions.some(({ command }) => command?.startsWith('approve '));
   if (views[0] === 'incidentMessage' && asksForApproval) return MAX_CARD_LINES.plan + PROBLEM_LINES;

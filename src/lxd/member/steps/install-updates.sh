@@ -85,12 +85,14 @@ print_kept_files() {
 }
 
 report_installed_updates() {
-  update_states=$(print_update_states)
+  update_states=$(print_update_states) kept_files=$(print_kept_files)
+  # The result has room for only a few names.
+  [ -z "$kept_files" ] || printf '%s\n' "$kept_files" | sed 's/^/Kept the changed file beside /'
   # shellcheck disable=SC2046 # The values have no spaces, and `set -f` prevents wildcard expansion.
   set -f && finish_done "installed=$(echo "$update_states" | grep -c ' installed$')" \
     $(print_list_values present "$(echo "$update_states" | sed -n 's/ present$//p')") \
     $(print_list_values skipped "$(echo "$update_states" | sed -n 's/ skipped$//p')") \
-    $(print_list_values kept "$(print_kept_files)")
+    $(print_list_values kept "$kept_files")
 }
 
 await_updates_installer() {
