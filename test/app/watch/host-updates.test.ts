@@ -72,12 +72,12 @@ function setUp(m1 = {}) {
     reads,
     samples,
     start,
-    async monitor(afterMs = MINUTE_MS) {
+    monitor: async (afterMs = MINUTE_MS) => {
       clock.now += afterMs;
       watched = await watchOnce(deps, CLUSTER, { on: true, mutedUntil: null, by: null }, watched);
       await flushEventLoop();
     },
-    async status() {
+    status: async () => {
       const { message, data } = (await world.type('alice', 'status prod')).find(({ data }) => data?.kind === 'status');
       expect(countCardLines(message)).toBeLessThanOrEqual(MAX_CARD_LINES.status);
       return { text: JSON.stringify(message), findings: data.findings, m1: data.hosts[0] };
