@@ -9,6 +9,8 @@ import { asLogin } from '../../support/system/login.ts';
 import { attachLab, fetchPair, Lab } from './lab.ts';
 import { isScenarioName, SCENARIO_NAMES } from './scenarios.ts';
 import { getDefaultKind, getDefaultSlot, type LabPackaging, type MemberKind } from './shell.ts';
+import { isMemberFault, MEMBER_FAULTS } from './updates/member-faults.ts';
+import { isUpdateName, offerUpdate, UPDATE_NAMES } from './updates/offers.ts';
 import { formatViolation } from './users-judge.ts';
 import { formatRequest, startUsers } from './users.ts';
 
@@ -20,6 +22,8 @@ const HELP = `Run a real LXD cluster on this machine to try Lockstep. Requires r
   npm run lab storage [lxd] [N]      emulated members (default: 1) with Incus or LXD, ZFS, LVM, Btrfs and spare disks that can fail
   npm run lab pair                   download Debian 13's LXD, which the next lab offers as revision 503
   npm run lab scenario NAME          reset the cluster and apply a scenario (omit NAME to list them)
+  npm run lab updates NAME           make host updates pending on real members (omit NAME to list them)
+  npm run lab fault NAME MEMBER      make update-hosts pause on a real member (omit NAME to list them)
   npm run lab reset                  restore every member to its state after "up"
   npm run lab show                   show the state of each member
   npm run lab console LOGIN          open Lockstep's console as alice (operator), bob (approver) or carol (break-glass)
@@ -67,6 +71,8 @@ const COMMANDS: Readonly<Record<string, Command>> = {
     return 'revision 503 will be available in the next lab';
   },
   scenario,
+  updates,
+  fault,
   show,
   console: openConsole,
   sh: shell,
@@ -132,6 +138,29 @@ async function scenario([name]: readonly string[]): Promise<string> {
     throw new UsageError(`unknown scenario ${name}; available: ${SCENARIO_NAMES.join(', ')}`);
   }
   return `${name}: ${await attach().scenario(name)}`;
+}
+
+async function updates([name]: readonly string[]): Promise<string> {
+  if (name === undefined) {
+    return UPDATE_NAMES.join('\n');
+  }
+  if (!isUpdateName(name)) {
+    throw new UsageError(`unknown update ${name}; available: ${UPDATE_NAMES.join(', ')}`);
+  }
+  return `${name}: ${await offerUpdate(attach(), name)}`;
+}
+
+async function fault([name, member]: readonly string[]): Promise<string> {
+  const names = Object.keys(MEMBER_FAULTS);
+  if (name === undefined) {
+    return names.join('\n');
+  }
+  if (!isMemberFault(name)) {
+    throw new UsageError(`unknown fault ${name}; available: ${names.join(', ')}`);
+  }
+  const lab = attach();
+  if (lab.kind !== 'real') throw new UsageError('these faults need real members; start them with: npm run lab real');
+  return `${name}: ${await MEMBER_FAULTS[name](lab, requireMember(lab, member))}`;
 }
 
 async function show(): Promise<string> {

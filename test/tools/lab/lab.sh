@@ -12,6 +12,8 @@
 #   lab.sh pair               fetch Debian 13's LXD, a second real build: later labs offer it as revision 503
 #   lab.sh prepare            build the root file system of real members, which `up` otherwise does the first time
 #   lab.sh rust [CMD...]      fetch uutils and sudo-rs, and run a command on the host with them instead of coreutils and sudo
+#   lab.sh mirror             start an apt mirror on the bridge, and print its URL
+#   lab.sh fetch PATH...      add Debian's files to that mirror, such as debian-security/pool/...
 #   lab.sh sweep              remove data directories left by killed tests that no guard cleaned up
 # Environment: LOCKSTEP_LAB_DIR, LOCKSTEP_LAB_NET (first three octets of a /24), LOCKSTEP_LAB_TAG (part of network link names).
 # Two labs can run concurrently if all three differ. LOCKSTEP_LAB_OWNER: PID of a process that the lab must not outlive.
@@ -26,7 +28,7 @@
 # LOCKSTEP_LAB_RUST: the Debian release that "rust" downloads its packages from (default: trixie).
 set -eu
 HERE=$(cd "$(dirname "$0")" && pwd)
-for part in common packages builds rust up cluster down guard; do
+for part in common packages builds rust mirror up cluster down guard; do
   # shellcheck source=/dev/null
   . "$HERE/host/$part.sh"
 done
@@ -48,6 +50,8 @@ case "${1:-}" in
   kernel) install_kernel "$2" ;;
   pair) fetch_pair ;;
   rust) shift; rust "$@" ;;
+  mirror) start_mirror ;;
+  fetch) shift; fetch_missing_files "$@" ;;
   sweep) sweep_data ;;
   on) shift; on "$@" ;;
   unplug) ip link set "$(port_of "$2")" down ;;
@@ -56,5 +60,5 @@ case "${1:-}" in
   disk) shift; in_hardware "$@" ;;
   power-off) power_off "$2" ;;
   power-on) power_on "$2" ;;
-  *) sed -n '2,17s/^# \{0,1\}//p' "$0"; exit 2 ;;
+  *) sed -n '2,19s/^# \{0,1\}//p' "$0"; exit 2 ;;
 esac

@@ -5,6 +5,7 @@ down() {
   local member
   dismiss_guard
   stop_store
+  stop_mirror
   for member in $(members); do remove_member "$member"; done
   ! owns_bridge || ip link del "$BRIDGE" 2> /dev/null || true
   rm -rf --one-file-system "$LAB"

@@ -2,11 +2,18 @@
 # shellcheck shell=bash
 CACHE=${XDG_CACHE_HOME:-$HOME/.cache}/lockstep-lab
 
+# Prints the URL from which this machine gets a suite of Debian 12.
+archive_of() { # CODENAME
+  local archive
+  archive=$(apt-get indextargets --format '$(REPO_URI) $(CODENAME)' 'Component: main' 'Created-By: Packages' | sed -n "s/ $1\$//p" | head -1)
+  [ -n "$archive" ] || fail "apt has no package list for $1: add it to apt's sources if it is missing, and run apt-get update"
+  echo "$archive"
+}
+
 # Prints the line for sources.list of a Debian release, on the mirror that this machine uses.
 source_of() { # SUITE
   local archive
-  archive=$(apt-get indextargets --format '$(REPO_URI) $(CODENAME)' 'Component: main' 'Created-By: Packages' | sed -n 's/ bookworm$//p' | head -1)
-  [ -n "$archive" ] || fail "apt has no package list for Debian 12: run apt-get update"
+  archive=$(archive_of bookworm) || exit
   echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] $archive $1 main"
 }
 
