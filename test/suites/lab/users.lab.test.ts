@@ -13,21 +13,17 @@ import { setUpAccess } from '../../support/lab/access.ts';
 import { offerIncus7 } from '../../support/lab/apt.ts';
 import { expectSucceeded, readPlan } from '../../support/lab/assertions.ts';
 import { cleanUpTest, newDirectory, readMemberPids, writeConfig } from '../../support/lab/cluster.ts';
-import { type ConsoleResult, getRunCardJson, requireLastData, runConsole } from '../../support/lab/console.ts';
+import { findApproval, getRunCardJson, requireLastData, runConsole } from '../../support/lab/console.ts';
 import { LAB_PACKAGINGS } from '../../support/lab/packagings.ts';
 import { probeLab } from '../../support/lab/probe.ts';
+import { withUsers } from '../../support/lab/users.ts';
 import { COLD_BUILD_MS, type Lab, preparePackaging, startLab } from '../../tools/lab/lab.ts';
-import { formatViolation } from '../../tools/lab/users-judge.ts';
-import { formatRequest, startUsers, type UsersOptions } from '../../tools/lab/users.ts';
 import { setCuts } from '../../tools/partitions/lab-testbed.ts';
 import { listCutLinks } from '../../tools/partitions/story.ts';
 import { Operator } from '../production/operator.ts';
 
 const ALL = ['m1', 'm2', 'm3'];
-const SEED = Number(process.env['LOCKSTEP_USERS_SEED'] ?? 1);
 const M3_CUT_OFF = listCutLinks({ kind: 'drop', from: ['m3'], to: ['m1', 'm2'], isMutual: true });
-/** By then, each user has launched an instance. */
-const WARM_UP_REQUESTS = 16;
 /** A start time has whole minutes, so it comes up to a minute earlier than this. */
 const SCHEDULE_LEAD_MS = 110_000;
 
@@ -64,33 +60,11 @@ describe.each([
   const readVersions = () =>
     onEach(pkg.hasSnapd ? 'readlink /snap/lxd/current' : `dpkg-query -W -f '\${Version}' ${pkg.package}`);
 
-  /** Approves with the command that the plan's card shows. */
-  async function run(request: string): Promise<ConsoleResult> {
-    const planned = await type(request);
-    const card = JSON.stringify(planned.lines.map(({ message }) => message));
-    const approval = new RegExp(`approve ${requireLastData(planned, 'plan').run}[\\w -]*`).exec(card)?.[0];
-    return type('/as bob', approval ?? 'approve');
-  }
+  const run = async (request: string) => type('/as bob', findApproval(await type(request)));
 
   async function offerUpgrade(): Promise<void> {
     if (pkg.hasSnapd) expectSucceeded(await run('upgrade lab --to 501'));
     else await offerIncus7(lab);
-  }
-
-  /** Runs `work` while users work, and then judges their instances. A failure shows all of their requests. */
-  async function withUsers(work: () => Promise<void>, options: Partial<UsersOptions> = {}): Promise<void> {
-    const users = await startUsers(lab, { seed: SEED, ...options });
-    try {
-      await lab.waitUntil('the users are at work', async () => users.requests.length >= WARM_UP_REQUESTS);
-      await work();
-      const meanwhile = users.requests.slice(WARM_UP_REQUESTS).filter(({ error }) => error === null);
-      expect(meanwhile.map(({ action }) => action)).toEqual(expect.arrayContaining(['start', 'stop']));
-      expect((await users.judge()).map(formatViolation)).toEqual([]);
-    } catch (error) {
-      await users.stop();
-      console.error(users.requests.map(formatRequest).join('\n'));
-      throw error;
-    }
   }
 
   /** Changing a project's description notifies no other member. */
@@ -107,7 +81,7 @@ describe.each([
 
   test('three rolling restarts succeed while users work', async () => {
     const readDaemons = () => onEach(`systemctl show -P InvocationID ${pkg.service}`);
-    await withUsers(async () => {
+    await withUsers(lab, async () => {
       for (let round = 0; round < 3; round += 1) {
         const before = await readDaemons();
         expectSucceeded(await run('restart lab'));
@@ -118,7 +92,7 @@ describe.each([
 
   test('a rolling reboot succeeds while users work', async () => {
     const reboot = async () => expectSucceeded(await run('reboot lab --include-new-instances'));
-    await withUsers(reboot);
+    await withUsers(lab, reboot);
     expect(await onEach('journalctl -q -o cat -u systemd-user-sessions.service | grep -c ^Finished')).toEqual([
       '2',
       '2',
@@ -129,7 +103,7 @@ describe.each([
   // snapd does not change a snap while one of its programs runs, so the snap's users have clients of their own here.
   test('an upgrade succeeds while users work', async () => {
     await offerUpgrade();
-    await withUsers(async () => expectSucceeded(await run('upgrade lab')), {
+    await withUsers(lab, async () => expectSucceeded(await run('upgrade lab')), {
       connection: pkg.hasSnapd ? 'remote' : 'shell',
     });
     expect(await readVersions()).toEqual(ALL.map(() => expect.stringMatching(/^(?:502$|7\.0)/)));

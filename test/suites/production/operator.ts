@@ -1,14 +1,13 @@
 /** A console that stays open, so that it monitors the cluster, and two people who act on what it shows. */
 import { type ChildProcessByStdio, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { appendFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import type { Readable, Writable } from 'node:stream';
 import { expect } from 'vitest';
 import { LINE_SCHEMA } from '../../../src/json/documents.ts';
 import { CLI } from '../../support/runner/build.ts';
 import { asLogin } from '../../support/system/login.ts';
-import type { Data, DataOf } from '../../support/lab/console.ts';
+import { type Data, type DataOf, transcribe } from '../../support/lab/console.ts';
 
 export interface Answer<K extends Data['kind']> {
   readonly data: DataOf<K>;
@@ -32,14 +31,12 @@ export class Operator {
     this.#open('alice');
   }
 
-  /** LOCKSTEP_LAB_TRANSCRIPT names a file that receives every line that the console prints. */
   #open(login: string): void {
     const env = { ...process.env, ...asLogin(login) };
     this.#child = spawn(process.execPath, this.#args, { stdio: ['pipe', 'pipe', 'inherit'], env });
     this.#closed = once(this.#child, 'close');
-    const transcript = process.env['LOCKSTEP_LAB_TRANSCRIPT'];
     createInterface({ input: this.#child.stdout }).on('line', (text) => {
-      if (transcript !== undefined) appendFileSync(transcript, `${new Date().toISOString()} ${text}\n`);
+      transcribe(text);
       const line = LINE_SCHEMA.parse(JSON.parse(text));
       if (line.data !== null) this.#answers.push({ data: line.data, card: JSON.stringify(line.message) });
       else this.posts.push(JSON.stringify(line.message));

@@ -4,6 +4,7 @@
  */
 import { type ChildProcess, type ChildProcessWithoutNullStreams, spawn, type StdioOptions } from 'node:child_process';
 import { once } from 'node:events';
+import { appendFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { z } from 'zod';
@@ -154,6 +155,7 @@ function startConsole(
   child.stdin.end(commands.map((command) => `${command}\n`).join(''));
   const ended = new Promise<ConsoleResult>((resolve, reject) => {
     createInterface({ input: child.stdout }).on('line', (text) => {
+      transcribe(text);
       try {
         lines.push(LINE_SCHEMA.parse(JSON.parse(text)));
       } catch (error) {
@@ -202,6 +204,18 @@ function formatDetails(data: Data | null): string {
   if (data?.kind === 'refusal') return data.reasons.map(({ code, text }) => `[${code}] ${text}`).join(' ');
   if (data?.kind === 'status') return data.findings.map(({ kind, title }) => `[${kind}] ${title}`).join(' ');
   return data?.kind === 'run' ? `[${data.state}]` : '';
+}
+
+/** Returns the command for the approval that the plan's card shows. */
+export function findApproval(planned: ConsoleResult): string {
+  const card = JSON.stringify(planned.lines.map(({ message }) => message));
+  return new RegExp(`approve ${requireLastData(planned, 'plan').run}[\\w -]*`).exec(card)?.[0] ?? 'approve';
+}
+
+/** LOCKSTEP_LAB_TRANSCRIPT names a file that receives every line that a console prints. */
+export function transcribe(text: string): void {
+  const transcript = process.env['LOCKSTEP_LAB_TRANSCRIPT'];
+  if (transcript !== undefined) appendFileSync(transcript, `${new Date().toISOString()} ${text}\n`);
 }
 
 /** Returns the run's last card as JSON text. */
