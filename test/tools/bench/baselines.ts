@@ -17,7 +17,7 @@ export async function runProcess(command: string, args: readonly string[], cwd?:
     child.once('close', (code) => {
       const output = Buffer.concat([...errors, ...chunks]);
       if (code === 0) resolve(Buffer.concat(chunks).toString());
-      else reject(new Error(`${command} exited with code ${code}: ${output.toString().slice(0, 500)}`));
+      else reject(new Error(`${command} exited with code ${code}: ${output.toString().slice(0, 2000)}`));
     });
   });
 }

@@ -22,6 +22,7 @@ const SSHD: Prerequisite = { what: 'sshd', there: () => findSshd() !== null, fro
 const CLUSH: Prerequisite = { what: 'clush', there: () => existsSync('/usr/bin/clush'), from: 'clustershell' };
 const ROOT: Prerequisite = { what: 'root', there: () => process.getuid?.() === 0, from: '' };
 const SUDO: Prerequisite = { what: 'sudo', there: () => existsSync('/usr/bin/sudo'), from: 'sudo' };
+const ANSIBLE: Prerequisite = { what: 'ansible', there: () => existsSync('/usr/bin/ansible'), from: 'ansible' };
 const LXD: Prerequisite = { what: 'lxd', there: () => existsSync('/usr/bin/lxd'), from: 'lxd' };
 
 const BENCHES: Readonly<Record<string, Bench>> = {
@@ -61,6 +62,10 @@ const BENCHES: Readonly<Record<string, Bench>> = {
     needs: [ROOT, SSHD, LXD],
     run: async (rounds) => (await import('./reboot-bench.ts')).benchReboot(rounds ?? 3),
   },
+  'update-hosts': {
+    needs: [ROOT, ANSIBLE],
+    run: async (rounds) => (await import('./update-hosts-bench.ts')).benchUpdateHosts(rounds ?? 3),
+  },
   users: { needs: [ROOT], run: async (rounds) => (await import('./users-bench.ts')).benchUsers(rounds ?? 5) },
 };
 const DEFAULT = ['probe', 'memory'];
@@ -81,7 +86,7 @@ async function main(args: string[]): Promise<number> {
   const missing = new Set(chosen.flatMap(({ needs }) => needs.filter(({ there }) => !there())));
   if (missing.has(ROOT))
     return printUsageError(
-      'the probe-cost, status, recovery, upgrade, alert, reboot and users benchmarks use the lab, which requires root on Debian',
+      'the probe-cost, status, recovery, upgrade, alert, reboot, update-hosts and users benchmarks use the lab, which requires root on Debian',
     );
   if (missing.size > 0) {
     const what = [...missing].map((need) => need.what).join(' and ');

@@ -9,7 +9,7 @@ import { type Lab, startLab } from '../lab/lab.ts';
 import { newDirectory, removeDirectories, writeConfig } from '../../support/lab/cluster.ts';
 import { formatConsoleResult, requireLastData, runConsole } from '../../support/lab/console.ts';
 import { ensureBuilt } from '../../support/runner/build.ts';
-import { extractTimes } from './recovery/lockstep.ts';
+import { listLeaderLast, logStepTimes } from './rolling-runs.ts';
 import { type Contestant, formatRatio, measureInTurns, median, printComparison } from './stats.ts';
 
 /** Lockstep's checks take the same time per member however long a host takes to boot, so the limit is no ratio. */
@@ -46,11 +46,11 @@ export async function benchReboot(rounds: number): Promise<boolean> {
     await createInstances(lab);
     const config = await writeConfig(`${lab.clustersYaml}    reboot: {settleTime: 0s}\n`);
     const placement = await readPlacement(lab);
-    let order = await listLeaderLast(lab);
+    let order = await listLoopArguments(lab);
     // The loop can end before the cluster has noticed that the last member is back. That time counts for neither.
     const cleanUp = async (): Promise<void> => {
       await lab.waitUntil('every instance is back', async () => (await readPlacement(lab)) === placement, 60);
-      order = await listLeaderLast(lab);
+      order = await listLoopArguments(lab);
     };
     const env = { PATH: process.env['PATH'], KEY: lab.key, KNOWN_HOSTS: lab.knownHosts };
     const loop: Contestant = {
@@ -102,29 +102,12 @@ function readPlacement(lab: Lab): Promise<string> {
 }
 
 /** Returns `NAME=HOST` for each member, in Lockstep's order. */
-async function listLeaderLast(lab: Lab): Promise<readonly string[]> {
-  const leader = /^(\w+),.*database-leader/m.exec(await lab.must('m1', 'lxc cluster list -f csv'))?.[1];
-  return lab.members
-    .toSorted((a, b) => Number(a.name === leader) - Number(b.name === leader))
-    .map(({ name, host }) => `${name}=${host}`);
+async function listLoopArguments(lab: Lab): Promise<readonly string[]> {
+  return (await listLeaderLast(lab, 'lxc')).map(({ name, host }) => `${name}=${host}`);
 }
 
 async function rebootWithLockstep(config: string, data: string): Promise<void> {
   const commands = ['reboot lab', '/as bob', 'approve'];
   const end = await runConsole({ config, data, as: 'alice', commands });
   if (requireLastData(end, 'run').state !== 'succeeded') throw new Error(formatConsoleResult(end).slice(-3000));
-}
-
-/** Shows where the time of the run in this data directory went. The gates are evaluated between the steps. */
-async function logStepTimes(config: string, data: string): Promise<void> {
-  const output = await runConsole({ config, data, as: 'alice', commands: ['timeline lab'] });
-  const run = requireLastData(output, 'timeline').entries.find((entry) => entry.run !== null)?.run ?? '';
-  const { approvedAt, endedAt, stages } = extractTimes(output, run);
-  const totals = new Map([['between steps', endedAt - approvedAt]]);
-  for (const { title, from, to } of stages) {
-    const kind = title.replace(/^\d+-/, '');
-    totals.set(kind, (totals.get(kind) ?? 0) + to - from);
-    totals.set('between steps', (totals.get('between steps') ?? 0) - (to - from));
-  }
-  process.stderr.write(`${[...totals].map(([name, ms]) => `${name} ${(ms / 1000).toFixed(1)} s`).join(', ')}\n`);
 }
