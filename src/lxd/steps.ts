@@ -469,6 +469,7 @@ export const STEP_TYPES: { readonly [K in StepKind]: StepType<StepParamsOf<K>> }
   /** Waits after a reboot until LXD, its storage pools and its networks are available. */
   'await-online': {
     effect: 'read',
+    proves: 'serving',
     ...POLLED,
     buildArguments: ({ run, revision }) => ({ run: requireRunId(run), revision: formatRevisionOrVersion(revision) }),
   },

@@ -50,6 +50,10 @@ function formatInstalledRevision({ revision, version }: InstalledRevision): stri
   return version === null ? `revision ${revision}` : `${version} (revision ${revision})`;
 }
 
+export function formatCutOff(member: string): string {
+  return `${member} is cut off from the cluster`;
+}
+
 export function formatProbeGap(cluster: string, forMs: number): string {
   return `${cluster} was not probed for ${formatDuration(forMs)}, so its state during that time is unknown.`;
 }

@@ -79,6 +79,8 @@ export const META_KEYS = {
   leaseExpiry: (run: RunId) => `run-held-until:${run}`,
   /** The state of the members when the run started, for the final verification. */
   runStart: (run: RunId) => `run-start:${run}`,
+  /** The instances that the run has interrupted. */
+  runInterruptions: (run: RunId) => `run-interruptions:${run}`,
   /** When the run's backups were pruned (ms). */
   backupsPruned: (run: RunId) => `backups-pruned:${run}`,
 } as const;

@@ -13,9 +13,9 @@ header p,footer p,#count{color:var(--faint);margin:.2rem 0}
 a{color:var(--link)}:focus-visible{outline:3px solid var(--link);outline-offset:2px}
 .skip{position:absolute;left:-99rem}.skip:focus{left:1rem;top:.5rem;background:var(--page);padding:.4rem .8rem}
 figure{margin:.7rem 0;overflow-x:auto;border:1px solid var(--line);border-radius:6px}figure svg{display:block;width:100%;min-width:60rem;height:auto}figure svg+svg{display:none}
-.summary{max-width:52rem;overflow-wrap:anywhere}.summary p{margin:.4rem 0}.summary ol,.summary ul{list-style:none;margin:0;padding:0}
-.summary li{display:flex;gap:.7rem;margin:.2rem 0}.summary b{flex:none;font-variant-numeric:tabular-nums}
-#events{list-style:none;margin:0;padding:0}#events li{display:flex;gap:.7rem}#events a{flex:none;max-width:6.5rem;font-variant-numeric:tabular-nums}#events span{overflow-wrap:anywhere}
+.opening{max-width:52rem;overflow-wrap:anywhere}.opening p{margin:.4rem 0}
+.draft{max-width:52rem;margin:.6rem 0;padding:.4rem .7rem;border-left:4px solid var(--bad);background:var(--soft);font-weight:600}
+.s-events tbody th{width:1%;white-space:nowrap;font-variant-numeric:tabular-nums}.rows td{overflow-wrap:anywhere}.rows+p{margin:.3rem 0}
 .fold{margin:.8rem 0}.fold>summary h2{display:inline;border:0}.fold section h2{font-size:1rem}
 dl{display:grid;grid-template-columns:repeat(auto-fill,minmax(min(22rem,100%),1fr));gap:.4rem 1.5rem;margin:0}dt{color:var(--faint);font-size:.85em}dd{margin:0;overflow-wrap:anywhere}
 table{border-collapse:collapse;width:100%}th,td{text-align:left;vertical-align:top;padding:.3rem .6rem;border-bottom:1px solid var(--line)}
@@ -36,6 +36,7 @@ select,input,button{font:inherit;color:inherit;background:var(--page);border:1px
 @media screen and (max-width:44rem){body{padding:.5rem 1rem 2rem;font-size:14px}h1{font-size:1.1rem}tbody th{overflow-wrap:anywhere}
 figure svg:first-child{position:absolute;visibility:hidden;width:0;min-width:0;height:0}figure svg+svg{display:block;min-width:0;max-width:30rem;margin:auto}
 .rows thead{display:none}.rows tr{display:flex;flex-wrap:wrap;gap:0 .8rem;padding:.3rem 0;border-bottom:1px solid var(--line)}.rows th,.rows td{border:0;padding:0}.rows tbody th{width:100%;font-weight:600}.rows td::before{content:attr(data-label) ': ';color:var(--faint)}
+.s-events td::before,.s-open td::before{content:none}
 #timeline thead{display:none}#timeline tr{display:flex;flex-wrap:wrap;border-bottom:1px solid var(--line)}#timeline td{border:0;padding:.1rem .4rem;overflow-wrap:anywhere}#timeline td:last-child{min-width:0;width:100%}}
 @media print{:root{--page:#fff;--ink:#000;--faint:#444;--line:#bbb;--soft:#f4f6f8;--link:#000;--bad:#803000;--good:#004d36}
 html{font-size:11px}body{max-width:none;padding:0;font-size:8.5pt;line-height:1.35}.skip,form{display:none!important}

@@ -7,18 +7,16 @@ import type { Run } from '../domain/run/run.ts';
 import type { OrderedEntry } from '../domain/timeline/timeline-order.ts';
 import { formatRunExplanation } from '../messages/runs/run.ts';
 import { escapeXml as escape, escapeXmlLines } from './escape-xml.ts';
-import { buildReportImpact, listOpenItems, listReportFacts, type LabeledValue } from '../messages/report/sections.ts';
-import { selectKeyEvents } from '../messages/report/key-events.ts';
-import { buildIncidentSummary, type IncidentSummary } from '../messages/report/summary.ts';
+import { assertNever } from '../domain/common/assert-never.ts';
+import type { Block, Section } from '../messages/report/blocks.ts';
+import { layOutReport } from '../messages/report/layout.ts';
 import { formatReportTitle } from '../messages/report/title.ts';
-import { buildIncidentTables, type ReportTable } from '../messages/report/problems.ts';
 import { PAGE_SCRIPT, PAGE_STYLE, buildContentSecurityPolicy } from './html-page.ts';
 import type { ReportSubject } from '../domain/incident/report-subject.ts';
 import { renderSvgReport } from './svg/chart.ts';
 import { listExecutedScripts } from './executed-scripts.ts';
 import {
   formatEntryKind,
-  formatTimestamp,
   getDisplayKind,
   getKindGroup,
   isOneDay,
@@ -33,11 +31,7 @@ import { getPackaging } from '../domain/observation/packaging.ts';
 
 export function renderHtmlReport(subject: ReportSubject): string {
   const title = escape(formatReportTitle(subject));
-  const summary = buildIncidentSummary(subject);
-  const facts = renderFacts(listReportFacts(subject));
-  const events = renderSection('events', REPORT_PAGE.keyEvents(), renderKeyEvents(subject));
-  const downtime = renderSection('downtime', REPORT_PAGE.downtime(), renderImpact(subject));
-  const openItems = listOpenItems(subject);
+  const { dateline, draftNotice, opening, tables, details } = layOutReport(subject);
   const charts = [renderSvgReport(subject, 'auto', 'embedded'), renderSvgReport(subject, 'auto', 'phone')];
   return [
     '<!doctype html>',
@@ -53,28 +47,22 @@ export function renderHtmlReport(subject: ReportSubject): string {
     '</head>',
     '<body>',
     `<a class="skip" href="#timeline">${REPORT_PAGE.skip()}</a>`,
-    `<header><h1>${title}</h1>${summary === null ? '' : `<p>${escape(summary.dateline)}</p>`}</header>`,
+    `<header><h1>${title}</h1>${dateline === null ? '' : `<p>${escape(dateline)}</p>`}</header>`,
     '<main>',
-    ...(summary === null ? renderSection('summary', 'Summary', [facts]) : renderSummary(summary)),
+    ...(draftNotice === null ? [] : [`<p class="draft">${escape(draftNotice)}</p>`]),
+    '<div class="opening">',
+    ...opening.flatMap(renderSection),
+    '</div>',
     `<figure tabindex="0" role="region" aria-label="${REPORT_PAGE.chart()}">${charts.join('')}</figure>`,
-    ...(summary === null ? events : []),
-    ...(openItems.length === 0 ? [] : renderSection('left', REPORT_PAGE.openItems(), renderList(openItems))),
-    ...renderFold(
-      REPORT_PAGE.details(),
-      summary === null
-        ? downtime
-        : [
-            ...buildIncidentTables(subject).flatMap(renderTable),
-            ...downtime,
-            ...events,
-            ...renderSection('milestones', REPORT_PAGE.milestones(), [facts]),
-          ],
-    ),
+    ...tables.flatMap(renderSection),
+    ...renderFold(REPORT_PAGE.details(), [
+      ...details.flatMap(renderSection),
+      `<p><small>${formatChainHeadFooter(subject, (text) => `<code>${text}</code>`)}</small></p>`,
+    ]),
     ...renderFold(REPORT_PAGE.fullLog(), renderTimeline(subject)),
-    ...renderFold('Commands run', renderCommands(subject.runs)),
+    ...renderFold(REPORT_PAGE.commands(), renderCommands(subject.runs)),
     '</main>',
-    `<footer><p>${REPORT_PAGE.generated(renderTime(subject.madeAt), escape(subject.generator))}</p>`,
-    `<p>${formatChainHeadFooter(subject, (text) => `<code>${text}</code>`)}</p></footer>`,
+    `<footer><p>${REPORT_PAGE.generated(renderTime(subject.madeAt), escape(subject.generator))}</p></footer>`,
     `<script>${PAGE_SCRIPT}</script>`,
     '</body>',
     '</html>',
@@ -82,69 +70,50 @@ export function renderHtmlReport(subject: ReportSubject): string {
   ].join('\n');
 }
 
-function renderSummary({ impact, course, fix, accuracy }: IncidentSummary): readonly string[] {
-  const items = course.map(({ time, text }) => `<li><b>${time}</b> <span>${escape(text)}</span></li>`);
+function renderSection({ id, title, blocks }: Section): readonly string[] {
+  const heading = `<h2 id="h-${id}">${title}</h2>`;
   return [
-    '<div class="summary">',
-    ...renderSection('impact', REPORT_PAGE.impact(), [`<p>${escape(impact)}</p>`]),
-    ...renderSection('course', REPORT_PAGE.course(), ['<ol>', ...items, '</ol>']),
-    ...renderSection('fix', REPORT_PAGE.fix(), renderList(fix)),
-    `<p><small>${escape(accuracy)}</small></p>`,
-    '</div>',
+    `<section class="s-${id}" aria-labelledby="h-${id}">${heading}`,
+    ...blocks.flatMap(renderBlock),
+    '</section>',
   ];
-}
-
-function renderSection(id: string, title: string, lines: readonly string[]): readonly string[] {
-  return [`<section aria-labelledby="h-${id}"><h2 id="h-${id}">${title}</h2>`, ...lines, '</section>'];
 }
 
 function renderFold(title: string, lines: readonly string[]): readonly string[] {
   return [`<details class="fold"><summary><h2>${title}</h2></summary>`, ...lines, '</details>'];
 }
 
-function renderList(lines: readonly string[]): readonly string[] {
-  return ['<ul>', ...lines.map((line) => `<li>${escape(line)}</li>`), '</ul>'];
-}
-
-function renderFacts(facts: readonly LabeledValue[]): string {
-  const items = facts.map(([label, value]) => `<div><dt>${escape(label)}</dt><dd>${escape(value)}</dd></div>`);
-  return `<dl>${items.join('')}</dl>`;
+function renderBlock(block: Block): readonly string[] {
+  switch (block.kind) {
+    case 'text':
+      return [`<p>${escape(block.text)}</p>`];
+    case 'remark':
+      return [`<p><small>${escape(block.text)}</small></p>`];
+    case 'list':
+      return ['<ul>', ...block.items.map((item) => `<li>${escape(item)}</li>`), '</ul>'];
+    case 'facts':
+      return [
+        '<dl>',
+        ...block.facts.map(([label, value]) => `<div><dt>${escape(label)}</dt><dd>${escape(value)}</dd></div>`),
+        '</dl>',
+      ];
+    case 'table':
+      return renderTable(block.columns.map(escape), block.rows);
+    default:
+      return assertNever(block);
+  }
 }
 
 /** On a phone, each cell shows its column's name instead of a header. */
-function renderTable({ id, title, columns, rows }: ReportTable): readonly string[] {
+function renderTable(columns: readonly string[], rows: readonly (readonly string[])[]): readonly string[] {
   const renderCell = (cell: string, index: number): string =>
     index === 0
       ? `<th scope="row">${escape(cell)}</th>`
       : `<td data-label="${columns[index] ?? ''}">${escape(cell)}</td>`;
-  return renderSection(id, title, [
+  return [
     `<table class="rows"><thead><tr>${columns.map(renderColumnHeader).join('')}</tr></thead><tbody>`,
     ...rows.map((cells) => `<tr>${cells.map(renderCell).join('')}</tr>`),
     '</tbody></table>',
-  ]);
-}
-
-function renderKeyEvents(subject: ReportSubject): readonly string[] {
-  const { events, omitted } = selectKeyEvents(subject);
-  const items = events.map(
-    ({ entry, at, line }) =>
-      `<li><a href="#e${entry.sequence}">${formatTimestamp(at, subject)}</a><span>${escape(line)}</span></li>`,
-  );
-  const more = omitted === 0 ? [] : [`<p><a href="#timeline">${REPORT_PAGE.omittedEvents(omitted)}</a></p>`];
-  return ['<ol id="events">', ...items, '</ol>', ...more];
-}
-
-function renderImpact(subject: ReportSubject): readonly string[] {
-  const { sentences, members } = buildReportImpact(subject);
-  if (members.length === 0) return renderList(sentences);
-  const rows = members.map(
-    ({ member, out, states }) =>
-      `<tr><th scope="row">${escape(member)}</th><td class="n">${escape(out)}</td><td>${escape(states)}</td></tr>`,
-  );
-  return [
-    ...renderList(sentences),
-    `<table><thead><tr>${REPORT_PAGE.impactColumns().map(renderColumnHeader).join('')}</tr></thead>`,
-    `<tbody>${rows.join('\n')}</tbody></table>`,
   ];
 }
 

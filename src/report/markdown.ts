@@ -1,113 +1,71 @@
 /**
- * Renders a report as Markdown. An incident's begins with its summary, and the rest is folded. Text from entries and
- * members is escaped. Quoted output and scripts go in code fences that they cannot close.
+ * Renders a report as Markdown. Text from people, entries and members is escaped. Quoted output and scripts go in code
+ * fences that they cannot close.
  */
+import { assertNever } from '../domain/common/assert-never.ts';
+import type { ReportSubject } from '../domain/incident/report-subject.ts';
+import { getPackaging } from '../domain/observation/packaging.ts';
 import type { Run } from '../domain/run/run.ts';
 import type { OrderedEntry } from '../domain/timeline/timeline-order.ts';
-import { formatRunExplanation } from '../messages/runs/run.ts';
-import { escapeMarkdown as escape, fenceMarkdown } from './escape-markdown.ts';
-import {
-  buildReportDetection,
-  buildReportResolution,
-  buildReportImpact,
-  listOpenItems,
-  listReportFacts,
-  type LabeledValue,
-} from '../messages/report/sections.ts';
-import { selectKeyEvents } from '../messages/report/key-events.ts';
-import { buildIncidentSummary, type IncidentSummary } from '../messages/report/summary.ts';
+import type { Block, Section } from '../messages/report/blocks.ts';
+import { formatReportRunSummary, formatStepResult, listEntryAnnotations } from '../messages/report/common.ts';
+import { layOutReport } from '../messages/report/layout.ts';
+import { formatChainHeadFooter, REPORT_PAGE } from '../messages/report/page.ts';
 import { formatReportTitle } from '../messages/report/title.ts';
-import { buildIncidentTables, type ReportTable } from '../messages/report/problems.ts';
-import type { ReportSubject } from '../domain/incident/report-subject.ts';
-import { listExecutedScripts } from './executed-scripts.ts';
-import {
-  listEntryAnnotations,
-  formatReportRunSummary,
-  formatStepResult,
-  formatTimestamp,
-} from '../messages/report/common.ts';
+import { formatRunExplanation } from '../messages/runs/run.ts';
 import { shortTime } from '../text/time.ts';
-import { REPORT_PAGE, formatChainHeadFooter } from '../messages/report/page.ts';
-import { getPackaging } from '../domain/observation/packaging.ts';
+import { escapeMarkdown as escape, fenceMarkdown } from './escape-markdown.ts';
+import { listExecutedScripts } from './executed-scripts.ts';
 
 export function renderMarkdownReport(subject: ReportSubject): string {
-  const summary = buildIncidentSummary(subject);
-  const body =
-    summary === null
-      ? renderDetails(subject, 'Summary')
-      : [...renderSummary(summary), ...renderFold(renderDetails(subject, REPORT_PAGE.details()))];
-  return [`# ${escape(formatReportTitle(subject))}`, '', ...body].join('\n');
-}
-
-function renderSummary({ dateline, impact, course, fix, accuracy }: IncidentSummary): readonly string[] {
+  const { dateline, draftNotice, opening, tables, details } = layOutReport(subject);
   return [
-    escape(dateline),
+    `# ${escape(formatReportTitle(subject))}`,
     '',
-    ...renderSection(REPORT_PAGE.impact(), [escape(impact)]),
-    ...renderSection(
-      REPORT_PAGE.course(),
-      course.map(({ time, text }) => `- **${time}** ${escape(text)}`),
-    ),
-    ...renderSection(REPORT_PAGE.fix(), renderList(fix)),
-    `*${accuracy}*`,
+    ...(dateline === null ? [] : [escape(dateline), '']),
+    ...(draftNotice === null ? [] : [`**${escape(draftNotice)}**`, '']),
+    ...[...opening, ...tables].flatMap(renderSection),
+    '<details>',
+    `<summary>${REPORT_PAGE.foldedPart()}</summary>`,
     '',
-  ];
-}
-
-function renderFold(lines: readonly string[]): readonly string[] {
-  return ['<details>', `<summary>${REPORT_PAGE.foldedPart()}</summary>`, '', ...lines, '</details>', ''];
-}
-
-function renderDetails(subject: ReportSubject, title: string): readonly string[] {
-  const resolution = buildReportResolution(subject);
-  return [
-    ...renderSection(title, renderOverview(subject)),
-    ...renderSection(REPORT_PAGE.downtime(), renderImpact(subject)),
-    ...renderSection('Detection', renderList(buildReportDetection(subject))),
-    ...renderSection('Timeline', renderTimeline(subject.entries)),
-    ...renderSection('Commands run', renderCommands(subject.runs)),
-    ...(resolution.length === 0 ? [] : renderSection('Resolution', renderList(resolution))),
-    ...renderSection('Follow-ups', [
-      ...listOpenItems(subject).map((line) => `- [ ] ${escape(line)}`),
-      ...REPORT_PAGE.followUps().map((line) => `- [ ] ${line}`),
-    ]),
+    ...details.flatMap(renderSection),
+    ...withHeading('Timeline', renderTimeline(subject.entries)),
+    ...withHeading(REPORT_PAGE.commands(), renderCommands(subject.runs)),
     REPORT_PAGE.generated(shortTime(subject.madeAt), escape(subject.generator)),
     formatChainHeadFooter(subject, (text) => `\`${text}\``),
     '',
-  ];
+    '</details>',
+    '',
+  ].join('\n');
 }
 
-function renderSection(title: string, lines: readonly string[]): readonly string[] {
+function withHeading(title: string, lines: readonly string[]): readonly string[] {
   return [`## ${title}`, '', ...lines, ''];
 }
 
-function renderList(lines: readonly string[]): readonly string[] {
-  return lines.map((line) => `- ${escape(line)}`);
+function renderSection({ title, blocks }: Section): readonly string[] {
+  return withHeading(title, [blocks.map((block) => renderBlock(block).join('\n')).join('\n\n')]);
 }
 
-function renderOverview(subject: ReportSubject): readonly string[] {
-  const renderFact = ([label, value]: LabeledValue): string => `- **${escape(label)}:** ${escape(value)}`;
-  const { events, omitted } = selectKeyEvents(subject);
-  const lines = events.map(({ at, line }) => `- ${formatTimestamp(at, subject)} ${escape(line)}`);
-  const opening = [
-    ...buildIncidentTables(subject).map(renderTable),
-    lines.length === 0 ? [] : [`**${REPORT_PAGE.keyEvents()}**`, '', ...lines],
-    omitted === 0 ? [] : [REPORT_PAGE.omittedEvents(omitted)],
-  ].flatMap((block) => (block.length === 0 ? [] : [...block, '']));
-  return [...opening, `**${REPORT_PAGE.milestones()}**`, '', ...listReportFacts(subject).map(renderFact)];
+function renderBlock(block: Block): readonly string[] {
+  switch (block.kind) {
+    case 'text':
+      return [escape(block.text)];
+    case 'remark':
+      return [`*${escape(block.text)}*`];
+    case 'list':
+      return block.items.map((item) => `- ${escape(item)}`);
+    case 'facts':
+      return block.facts.map(([label, value]) => `- **${escape(label)}:** ${escape(value)}`);
+    case 'table':
+      return [renderCells(block.columns), `|${'---|'.repeat(block.columns.length)}`, ...block.rows.map(renderCells)];
+    default:
+      return assertNever(block);
+  }
 }
 
-function renderTable({ title, columns, rows }: ReportTable): readonly string[] {
-  const renderCells = (cells: readonly string[]): string => `| ${cells.map(escape).join(' | ')} |`;
-  return [`**${title}**`, '', renderCells(columns), `|${'---|'.repeat(columns.length)}`, ...rows.map(renderCells)];
-}
-
-function renderImpact(subject: ReportSubject): readonly string[] {
-  const { sentences, members } = buildReportImpact(subject);
-  const rows = members.map(({ member, out, states }) => `| ${escape(member)} | ${escape(out)} | ${escape(states)} |`);
-  const table =
-    rows.length === 0 ? [] : ['', `| ${REPORT_PAGE.impactColumns().join(' | ')} |`, '|---|---:|---|', ...rows];
-  return [...renderList(sentences), ...table];
+function renderCells(cells: readonly string[]): string {
+  return `| ${cells.map(escape).join(' | ')} |`;
 }
 
 function renderTimeline(entries: readonly OrderedEntry[]): readonly string[] {

@@ -1,4 +1,4 @@
-/** The summary of a report is true for every course of an incident, and the folded part has the rest. */
+/** The unfolded part of a report is true for every course of an incident, and the folded part has the rest. */
 import { describe, expect, test } from 'vitest';
 import { EMPTY_INCIDENT_RECORD } from '../../src/domain/incident/incident-record.ts';
 import type { Incident } from '../../src/domain/incident/incident.ts';
@@ -7,7 +7,8 @@ import { toInstanceGroup, type InstanceImpact } from '../../src/domain/cluster/i
 import type { Run } from '../../src/domain/run/run.ts';
 import type { TimelineEntry } from '../../src/domain/timeline/timeline.ts';
 import { selectKeyEvents } from '../../src/messages/report/key-events.ts';
-import { listOpenItems, listReportFacts } from '../../src/messages/report/sections.ts';
+import { buildOpenItemTable } from '../../src/messages/report/open-items.ts';
+import { listReportFacts } from '../../src/messages/report/sections.ts';
 import { renderReport } from '../../src/report/formats.ts';
 import {
   atMinute,
@@ -18,7 +19,7 @@ import {
   SECOND_RUN,
 } from '../support/records/incident-records.ts';
 import { sampleSubject } from '../support/records/incident-sample.ts';
-import { listSummaryErrors, readSummary } from '../tools/partitions/summary-rules.ts';
+import { listSummaryErrors, readSummary, readTable } from '../tools/partitions/summary-rules.ts';
 import { anEntry, aSubject, findNodes, M1, readMarkup, textContent } from './subjects.ts';
 
 type Event = readonly [minute: number, entry: Partial<TimelineEntry>];
@@ -51,7 +52,12 @@ function readSentences(...parts: Parameters<typeof anIncident>): Record<string, 
   expect(listSummaryErrors(report)).toEqual([]);
   const [head = '', ...sections] = readSummary(report).split('\n\n## ');
   const pairs = sections.map((section) => [section.split('\n\n')[0], section.split('\n\n').slice(1).join('\n')]);
-  return { Title: head.replace('\n\n', '\n'), ...Object.fromEntries(pairs) };
+  return { Title: head.replaceAll('\n\n', '\n'), ...Object.fromEntries(pairs) };
+}
+
+function listEvents(sections: Record<string, string>): readonly string[] {
+  const table = sections['Events'].replace(/\n\*.*/s, '');
+  return readTable(table, '| Time |').map((cells) => cells.join(' '));
 }
 
 function aState(member: string, state: TimelineEntry['state'], sinceMinute?: number): Partial<TimelineEntry> {
@@ -76,40 +82,69 @@ describe('the summary', () => {
 
       23 Nov 2026, 01:16 to 04:10 UTC · Severity: major · Incident i7k2x9a
 
+      **Draft: nobody has reviewed and saved this report yet.**
+
+      ## Summary
+
+      An image build downgraded LXD on every member. The recorded API extension counts were corrected, and the build is now pinned.
+
+      ## Cause
+
+      m2 changed from 5.21.3 (revision 503) to 5.21.2 (revision 502). The cluster database still recorded the API extensions of a newer version, so the daemons refused to start. At 01:38, Lockstep found: “m5 is unreachable”.
+
       ## Impact
 
       The cluster API was down or unreachable for between 1 h 16 min and 1 h 36 min. m2 was out of service for between 1 h 38 min and 1 h 58 min. m3 was out of service for between 1 h 36 min and 1 h 56 min. m4 was out of service for between 1 h 31 min and 1 h 51 min. db1, db2, db3 and 4 more instances kept running but could not be managed. There was no probe for about 18 min, so the state during that time is unknown.
 
-      ## What happened
+      ## Instances
 
-      - **01:16** Version skew (m2). m2 changed from 5.21.3 (revision 503) to 5.21.2 (revision 502).
-      - **01:23** Version skew (m3 and m4).
-      - **01:33** Carla Example wrote: “we rolled the image back at 01:10, sorry”.
-      - **01:38** m5 is unreachable.
+      | Instances | Effect | For how long | Risk to their data |
+      |---|---|---|---|
+      | db1, db2, db3, web1, web2, web3, web4 | Kept running but could not be managed | while the member was out of service | None observed |
 
-      ## Fix
+      ## Events
 
-      - The problem on m5 ended at 01:46.
-      - Alice Example tried to recover the cluster at 01:59, with Bob Example's approval, but the run was aborted.
-      - Bob Example wrote at 02:12: “Note: m5 has an old image cache on /. Deleting it now.”
-      - Bob Example wrote at 02:42: “Note: m5 had 11 GB free again at 02:42”.
-      - Alice Example recovered the cluster between 02:48 and 03:23, with Bob Example's approval.
-      - The problems on m2, m3 and m4 ended at 03:24.
-      - Alice Example resolved the incident at 04:10: “An image build downgraded LXD on every member. The recorded API extension counts were corrected, and the build is now pinned.”
+      | Time | Event |
+      |---|---|
+      | 01:16 to 03:24 | Version skew |
+      | 01:16 | m2 changed from 5.21.3 (revision 503) to 5.21.2 (revision 502) |
+      | 01:23 | m3 and m4 changed from 5.21.3 (revision 503) to 5.21.2 (revision 502) |
+      | 01:23 to 03:24 | Version skew |
+      | 01:26 | Alice Example: Acknowledged i7k2x9a |
+      | 01:33 | Alice Example: Note: the image build rolled back the upgrade automatically at 01:10 “we rolled the image back at 01:10, sorry” |
+      | 01:38 to 01:46 | m5 is unreachable |
+      | 01:46 | m1 and m5 changed from 5.21.3 (revision 503) to 5.21.2 (revision 502) |
+      | 01:50 | r4k2x9a is awaiting approval |
+      | 01:58 | Bob Example: Approved r4k2x9a |
+      | 02:09 | r4k2x9a paused: 4-back-up failed on m5 |
+      | 02:12 | Bob Example: Note: m5 has an old image cache on /. Deleting it now. |
+      | 02:15 | r4k2x9a was aborted |
+      | 02:42 | Bob Example: Note: m5 had 11 GB free again at 02:42 |
+      | 02:44 | r9m3p1q is awaiting approval |
+      | 02:47 | Bob Example: Approved r9m3p1q |
+      | 03:11 | r9m3p1q is continuing: a check found m3 online |
+      | 03:23 | r9m3p1q succeeded |
+      | 04:10 | Alice Example: i7k2x9a was resolved: pinned the image build and freed disk space on m5 |
 
-      *Times come from probes, which saw some changes up to about 6 min late.*"
+      *The times of problems come from probes, which saw some changes up to about 6 min late.*
+
+      ## Still open
+
+      *Lockstep has recorded nothing that is still open.*"
     `);
   });
 
   test('claims nothing about an unresolved incident that a user opened without a probe', () => {
     expect(readSentences([OPENED], { ...UNRESOLVED, opened: { at: atMinute(5), by: CAROL } })).toMatchInlineSnapshot(`
       {
-        "Fix": "- The incident is still open.
-      *Times show when each event was recorded.*",
         "Impact": "Downtime is unknown, because no member was observed. The effect on instances was not recorded.",
+        "Still open": "| What | State |
+      |---|---|
+      | The incident | Not resolved yet |",
+        "Summary": "An image build downgraded LXD on every member. The recorded API extension counts were corrected, and the build is now pinned.",
         "Title": "# prod: Version skew on prod after a downgrade (incident open for about 3 h 15 min)
-      23 Nov 2026, since 01:17 UTC · Severity: major · Incident i7k2x9a",
-        "What happened": "- **01:17** carol opened the incident. No finding from before that time explains it.",
+      23 Nov 2026, since 01:17 UTC · Severity: major · Incident i7k2x9a
+      **Draft: nobody has reviewed and saved this report yet.**",
       }
     `);
   });
@@ -148,44 +183,46 @@ describe('the summary', () => {
       [9, { ...FAULT, kind: 'finding-cleared' }],
       [60, { ...crash, kind: 'finding-cleared' }],
     ]);
-    expect(sections['What happened']).toBe('- **01:16** No quorum.\n- **01:20** A crash.');
-    const unnamed = { ...FAULT, finding: undefined };
-    expect(readSentences([OPENED, [6, unnamed]])['What happened']).toContain('- **01:18** No quorum.');
+    expect(listEvents(sections)).toEqual(['01:16 to 01:21 No quorum', '01:20 to 02:12 A crash']);
   });
 
-  test('does not credit a run that ended before the incident, or before its reopening', () => {
+  test('drafts no repair for a run that has ended no problem', () => {
     const changes = { mitigated: null, resolved: { at: atMinute(178), by: 'lockstep' } };
-    expect(readSentences([OPENED], changes, [buildSampleRun(FIRST_RUN, 'succeeded', 1, 2, 9)])['Fix']).toMatch(
-      /^- Monitoring saw the problem end at 04:10, without a repair through Lockstep\.\n\*/,
-    );
-    const reopened: Event[] = [OPENED, [140, { kind: 'incident-reopened' }]];
-    expect(readSentences(reopened, changes, [SUCCEEDED])['Fix']).toContain('end at 04:10, without a repair');
-    expect(readSentences(reopened, UNRESOLVED, [SUCCEEDED])['Fix']).toContain('The incident is still open.');
+    const events: Event[] = [[4, FAULT], OPENED, [9, { ...FAULT, kind: 'finding-cleared' }]];
+    const sections = readSentences(events, changes, [buildSampleRun(FIRST_RUN, 'succeeded', -20, -5, 9)]);
+    expect(sections).not.toHaveProperty('Summary');
+    expect(sections['Cause']).toBe('At 01:16, Lockstep found: “No quorum”.');
   });
 
-  test('quotes the user who resolved an incident without a run', () => {
-    const says = [{ code: 'incident-resolved', incident: INCIDENT, why: 'new cable' }] as const;
-    const changes = { mitigated: null, resolved: { at: atMinute(9), by: CAROL } };
-    const { Fix } = readSentences([OPENED, [9, { kind: 'incident-resolved', says }]], changes);
-    expect(Fix).toContain('carol resolved the incident at 01:21: “new cable”.');
-  });
-
-  test('quotes the resolution summary of a timeline whose entries have no payloads', () => {
+  test.for([
+    ['with', { says: [{ code: 'incident-resolved', incident: INCIDENT, why: 'new cable' }] }],
+    ['without', {}],
+  ] as const)('begins with the words of the user who resolved it, in a timeline %s payloads', ([, payload]) => {
     const changes = { mitigated: null, resolved: { at: atMinute(9), by: CAROL }, summary: 'new cable' };
-    const { Fix } = readSentences([OPENED, [9, { kind: 'incident-resolved', actor: CAROL }]], changes);
-    expect(Fix).toContain('carol resolved the incident at 01:21: “new cable”.');
+    const sections = readSentences([OPENED, [9, { kind: 'incident-resolved', actor: CAROL, ...payload }]], changes);
+    expect(sections['Summary']).toBe('new cable');
+    expect(sections['Events']).not.toContain('new cable');
+  });
+
+  test('has what a person has saved, in that order, and drafts nothing beside it', () => {
+    const saved = { at: atMinute(190), by: CAROL };
+    const followUps = [
+      { text: 'Pin the build', owner: 'Bob' },
+      { text: 'Tell the customers', owner: null },
+    ];
+    const writeUp = { cause: '', followUps, saved };
+    const changes = { title: 'A bad image', isRetitled: true, summary: 'One line.\r\n\r\n- Another', writeUp } as const;
+    const sections = readSentences([[4, FAULT], OPENED], changes);
+    expect(Object.keys(sections).slice(0, 4)).toEqual(['Title', 'Summary', 'Follow-ups', 'Impact']);
+    expect(sections['Title']).toMatch(/^# prod: A bad image\n.* · Report saved by carol on 23 Nov 2026, 04:22$/);
+    expect(sections['Summary']).toBe('One line.\n\\- Another');
+    expect(sections['Follow-ups']).toContain('| Pin the build | Bob |\n| Tell the customers | No owner |');
   });
 
   test('names the break-glass approver who resumed a paused run', () => {
     const says = [{ code: 'reapproved', run: SECOND_RUN, digest: 'd', glass: 'urgent', by: 'console:carol' }] as const;
-    const events: Event[] = [
-      OPENED,
-      [100, { kind: 'run-paused', run: SECOND_RUN }],
-      [101, { kind: 'approval-given', run: SECOND_RUN, actor: CAROL, says }],
-    ];
-    expect(readSentences(events, {}, [SUCCEEDED])['Fix']).toMatch(
-      /recovered the cluster .*, with Bob Example's approval and carol's break-glass approval\./,
-    );
+    const events: Event[] = [OPENED, [101, { kind: 'approval-given', run: SECOND_RUN, actor: CAROL, says }]];
+    expect(readSentences(events, {}, [SUCCEEDED])['Events']).toMatch(/glass: carol approved .* again: “urgent”/i);
   });
 
   test('names each instance once, and says if instances are still affected', () => {
@@ -193,26 +230,18 @@ describe('the summary', () => {
       says: [{ code: 'impact' as const, ...anImpact(groups) }],
     });
     const events: Event[] = [OPENED, [6, impact({ unmanaged: ['db1', 'web1'] })], [7, impact({ down: ['db1'] })]];
-    expect(readSentences(events, UNRESOLVED)['Impact']).toMatch(
-      /^db1 was down for at least 3 h 13 min\. .*web1 kept running.* db1 was still affected/,
-    );
-    expect(readSentences([...events, [8, impact({})]], UNRESOLVED)['Impact']).not.toContain('still affected');
+    const sections = readSentences(events, UNRESOLVED);
+    expect(sections['Impact']).toMatch(/^db1 was down for at least 3 h 13 min\. .*web1 kept running/);
+    expect(sections['Still open']).toContain('| db1 | Not seen running again |');
+    expect(readSentences([...events, [8, impact({})]], UNRESOLVED)['Still open']).not.toContain('db1');
   });
 
   test('cuts the details off a title that an older release has stored', () => {
     const text = 'No database leader: m2 and m3 have lost contact with m1, and should recover within a minute';
     const sections = readSentences([[4, { ...FAULT, text }], OPENED], { ...UNRESOLVED, title: text });
     expect(sections['Title']).toMatch(/^# prod: No database leader \(at least 3 h 16 min so far\)/);
-    expect(sections['What happened']).toBe('- **01:16** No database leader.');
-    expect(sections['Fix']).toContain('The problem is not fixed yet.');
-  });
-
-  test('says that no repair was recorded, unless somebody has written a note', () => {
-    const events: Event[] = [[4, FAULT], OPENED, [9, { ...FAULT, kind: 'finding-cleared' }]];
-    const ended = { mitigated: null, summary: null, resolved: { at: atMinute(10), by: 'lockstep' } };
-    expect(readSentences(events, ended)['Fix']).toMatch(/^- The problem ended at 01:21\.\n- No repair was recorded\./);
-    const note: Event = [8, { kind: 'note', actor: CAROL, text: 'Replaced the switch' }];
-    expect(readSentences([...events, note], ended)['Fix']).not.toContain('No repair');
+    expect(listEvents(sections)).toEqual(['since 01:16 No database leader']);
+    expect(sections['Still open']).toContain('| No database leader | Not fixed yet |');
   });
 
   test('finds no outage of the API if one member stops shortly before its problem is known', () => {
@@ -236,22 +265,16 @@ describe('the summary', () => {
       [minute, FAULT],
       [minute + 2, { ...FAULT, kind: 'finding-cleared' }],
     ]);
-    expect(readSentences(flaps)['What happened']).toBe('- **01:16** No quorum (3 times, most recently at 01:32).');
+    expect(listEvents(readSentences(flaps))).toEqual(['01:16 to 01:34 No quorum (3 times)']);
   });
 
-  test('tells two problems once if their titles differ only in the details', () => {
-    const events: Event[] = [
-      [4, { ...FAULT, text: 'No quorum: m2 is missing' }],
-      [9, { ...FAULT, finding: 'daemon-down', text: 'No quorum: m3 is missing' }],
-    ];
-    expect(readSentences(events)['What happened']).toBe('- **01:16** No quorum (twice, most recently at 01:21).');
-  });
-
-  test('puts a note before or after the repair, by its time', () => {
-    const note = (text: string) => ({ kind: 'note', actor: CAROL, text }) as const;
-    const sections = readSentences([OPENED, [20, note('disk is full')], [135, note('Fixed.')]], {}, [SUCCEEDED]);
-    expect(sections['What happened']).toContain('**01:32** carol wrote: “disk is full”.');
-    expect(sections['Fix']).toMatch(/recovered the cluster.*\n- carol wrote at 03:27: “Fixed.”\n/);
+  test('has the first and the last of many notes, and no note that was corrected', () => {
+    const note = (text: string, more = {}) => ({ kind: 'note', actor: CAROL, text, ...more }) as const;
+    const notes = Array.from({ length: 30 }, (_, index): Event => [20 + index, note(`note ${index}`)]);
+    const sections = readSentences([OPENED, [6, note('wrong')], [6, note('right', { corrects: 2 })], ...notes]);
+    const events = listEvents(sections);
+    expect([events[0], events.at(-1), events.length]).toEqual(['01:18 carol: right', '02:01 carol: note 29', 24]);
+    expect(sections['Events']).toContain('7 more events are in the full log.');
   });
 
   test('never calls a member without a database down or waiting, also in the chart and the tables', () => {
@@ -289,17 +312,22 @@ describe('the summary', () => {
   });
 
   test('gives no length for an outage that had begun before the first probe and ended soon after', () => {
-    const { Impact, Fix } = readSentences([[4, aState('m1', 'stopped')], [4.2, aState('m1', 'serving', 4.1)], OPENED]);
+    const { Impact, Events } = readSentences([
+      [4, FAULT],
+      [4, aState('m1', 'stopped')],
+      [4.2, aState('m1', 'serving', 4.1)],
+      OPENED,
+    ]);
     expect(Impact).toMatch(/^The cluster API was already down at the first probe, and came back less than a minute/);
-    expect(Fix).toContain('No probe shows when the problem began');
+    expect(Events).toContain('No probe shows when the problem began');
   });
 });
 
 test('a member that a run removed is not an open item', () => {
   const events: Event[] = [[4, { kind: 'member-state', member: M1, state: 'unreachable' }], OPENED];
   const plan = { ...SUCCEEDED.plan, operation: { name: 'remove', members: [M1] } } as unknown as Run['plan'];
-  expect(listOpenItems(anIncident(events))).toHaveLength(1);
-  expect(listOpenItems(anIncident(events, {}, [{ ...SUCCEEDED, strategy: 'remove', plan }]))).toEqual([]);
+  expect(buildOpenItemTable(anIncident(events))).toHaveLength(1);
+  expect(buildOpenItemTable(anIncident(events, {}, [{ ...SUCCEEDED, strategy: 'remove', plan }]))).toEqual([]);
 });
 
 describe('the key events', () => {
@@ -330,24 +358,12 @@ describe('the key events', () => {
     );
     expect([events.map(({ entry }) => entry.sequence), omitted]).toEqual([[1], 2]);
   });
-
-  test('link to their entries in the folded log', () => {
-    const root = readMarkup(renderReport(sampleSubject(), 'html'), true);
-    const links = findNodes(root, ({ attributes }) => attributes['id'] === 'events').flatMap((list) =>
-      findNodes(list, ({ name }) => name === 'a'),
-    );
-    const folded = findNodes(root, ({ name, attributes }) => name === 'details' && !('open' in attributes))
-      .flatMap((fold) => findNodes(fold, ({ name }) => name === 'tr'))
-      .map(({ attributes }) => `#${attributes['id'] ?? ''}`);
-    expect(links).toHaveLength(12);
-    expect(folded).toEqual(expect.arrayContaining(links.map(({ attributes }) => attributes['href'])));
-  });
 });
 
-test('HTML has the summary, then the chart, and the tables only in a fold', () => {
+test('HTML has the summary and the impact, then the chart and the tables, and the hash only in a fold', () => {
   const html = renderReport(sampleSubject(), 'html');
-  const positions = ['>Impact<', '>What happened<', '>Fix<', '<figure', '<details', '<table'].map((part) =>
-    html.indexOf(part),
+  const positions = ['>Summary<', '>Impact<', '<figure', '<table', '>Still open<', '<details', 'hash chain'].map(
+    (part) => html.indexOf(part),
   );
   expect(positions).not.toContain(-1);
   expect(positions).toEqual(positions.toSorted((a, b) => a - b));

@@ -58,6 +58,19 @@ const ATTACKS = [
   '$x$ $$y$$',
 ];
 
+const HEADINGS = [
+  'Summary',
+  'Cause',
+  'Follow-ups',
+  'Impact',
+  'Events',
+  'Still open',
+  'Member downtime',
+  'Milestones',
+  'Timeline',
+  'Commands run',
+];
+
 const hostile = fc.oneof(
   { weight: 3, arbitrary: fc.constantFrom(...ATTACKS) },
   fc.string({ unit: 'binary' }),
@@ -87,10 +100,11 @@ function subjectWith(list: readonly TimelineEntry[], title: string): ReturnType<
     place: { platform: 'console', channel: 'here', thread: null },
     opened: { at: NOW, by: title },
   });
+  const writeUp = { cause: title, followUps: [{ text: title, owner: title }], saved: { at: NOW, by: title } };
   return aSubject(list, {
     kind: 'incident',
     name: incident.id,
-    incident: { ...incident, lead: title, summary: title },
+    incident: { ...incident, lead: title, summary: title, writeUp },
   });
 }
 
@@ -143,23 +157,9 @@ describe('with arbitrary text', () => {
     fc.assert(
       fc.property(entries, hostile, (list, title) => {
         const report = renderMarkdownReport(subjectWith(list, title));
-        expect(
-          outsideFences(report)
-            .filter((line) => /^#+ /.test(line))
-            .slice(1),
-        ).toEqual(
-          [
-            'Impact',
-            'What happened',
-            'Fix',
-            'Details',
-            'Downtime',
-            'Detection',
-            'Timeline',
-            'Commands run',
-            'Follow-ups',
-          ].map((name) => `## ${name}`),
-        );
+        const headings = outsideFences(report).filter((line) => /^#+ /.test(line));
+        expect(HEADINGS.map((name) => `## ${name}`)).toEqual(expect.arrayContaining(headings.slice(1)));
+        expect(new Set(headings).size).toBe(headings.length);
       }),
     );
   });

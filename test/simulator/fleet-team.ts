@@ -103,9 +103,9 @@ export async function openTeam(...specs) {
     },
     /** Oldest first. */
     listIncidents: async (cluster = 'prod') => (await fleet.store.listIncidents({ cluster })).toReversed(),
-    /** Returns the Markdown report without its escapes. */
-    async readReport({ id }): Promise<string> {
-      const posted = await send('Ada', { kind: 'line', text: `timeline ${id} --format md` });
+    /** Returns the report of an incident or a run without its escapes. */
+    async readReport({ id }, format = 'md'): Promise<string> {
+      const posted = await send('Ada', { kind: 'line', text: `timeline ${id} --format ${format}` });
       return posted.find(({ file }) => file !== undefined).file.replaceAll('\\', '');
     },
     setLink(state: 'up' | 'down', names = Object.keys(fleet.sites)): void {

@@ -4,11 +4,14 @@
  * `src/report`.
  */
 import type { ClusterName, RunId } from '../../domain/common/ids.ts';
+import type { IncidentRecord } from '../../domain/incident/incident-record.ts';
 import type { Incident } from '../../domain/incident/incident.ts';
 import { MAX_LEAD_UP_MS } from '../../domain/incident/lead-up.ts';
 import { err, ok, type Result } from '../../domain/common/result.ts';
+import { addInterruptions } from '../../domain/run/interruptions.ts';
 import type { Run } from '../../domain/run/run.ts';
 import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
+import { findInterruptions } from '../../engine/execution/stored-interruptions.ts';
 import type { FileAttachment } from '../../ports/chat.ts';
 import { buildReportFileName, REPORT_FORMAT_INFO, renderReport, type ReportFormat } from '../../report/formats.ts';
 import {
@@ -54,12 +57,14 @@ export async function loadReportSubject(deps: ExportDeps, scope: ExportScope): P
   const { kind, name, cluster, incident, entries } = scope;
   const found = await loadRuns(deps.store, entries, incident?.runs);
   const states = cluster === null ? [] : await loadStateEntries(deps, scope, found);
+  const run = kind === 'run' ? found.find(({ id }) => id === name) : undefined;
   return createReportSubject({
     kind,
     name,
     cluster,
     incident,
-    record: incident === null ? undefined : await loadIncidentRecord(deps.store, incident),
+    record: incident === null ? undefined : await loadFullRecord(deps.store, incident, found),
+    interruptions: run && (await findInterruptions(deps.store, run)),
     entries,
     states,
     members: deps.clusters.find((each) => each.name === cluster)?.members.map((member) => member.name) ?? [],
@@ -70,6 +75,22 @@ export async function loadReportSubject(deps: ExportDeps, scope: ExportScope): P
     madeAt: deps.clock.nowMs(),
     generator: `Lockstep ${deps.codeVersion}`,
   });
+}
+
+async function loadFullRecord(
+  store: AppDeps['store'],
+  incident: Incident,
+  runs: readonly Run[],
+): Promise<IncidentRecord> {
+  const record = await loadIncidentRecord(store, incident);
+  const from = record.problems.reduce((first, problem) => Math.min(first, problem.from), incident.opened.at);
+  let { instances } = record;
+  for (const run of runs) {
+    const measured = await findInterruptions(store, run);
+    if (measured !== undefined)
+      instances = addInterruptions(instances, measured, { from, hasRunEnded: run.endedAt !== null });
+  }
+  return { ...record, instances };
 }
 
 /** Loads the runs that the entries refer to, and those with the `other` IDs. */
@@ -88,10 +109,11 @@ function selectDayBefore(entries: readonly TimelineEntry[], { opened }: Incident
 
 async function loadStateEntries(
   { store }: ExportDeps,
-  { cluster, incident, entries }: ExportScope,
+  { kind: subject, cluster, incident, entries }: ExportScope,
   runs: readonly Run[],
 ): Promise<readonly TimelineEntry[]> {
-  const isOngoing = incident?.state !== 'resolved' || runs.some(({ endedAt }) => endedAt === null);
+  const isOngoing =
+    (subject !== 'run' && incident?.state !== 'resolved') || runs.some(({ endedAt }) => endedAt === null);
   const last = entries.at(-1);
   const until = isOngoing || last === undefined ? {} : { until: last.sequence + LATE_ENTRIES };
   const kinds = ['member-state', 'step-done', 'not-seen'] as const;

@@ -7,7 +7,7 @@ import { formatFindingText } from '../../advice/finding-advice.ts';
 import { listStateObservations, type StateObservation } from '../../domain/run/state-observation.ts';
 import { loadRecord, saveRecord, withRecordLock } from './stored-record.ts';
 import { getDiagnosisContext } from '../../domain/diagnosis/diagnosis-context.ts';
-import { formatProbeGap } from '../../messages/probe-changes.ts';
+import { formatCutOff, formatProbeGap } from '../../messages/probe-changes.ts';
 import { buildImpactEntries, buildEndedEntries, buildAppearedEntry, buildLapsedEntries } from './record-entries.ts';
 import { getPackaging } from '../../domain/observation/packaging.ts';
 import { buildOwnEntry, type NewTimelineEntry } from '../../domain/timeline/timeline.ts';
@@ -38,6 +38,7 @@ import {
 } from './member-states.ts';
 import { toProbeSample } from './metric-samples.ts';
 import { findHeadline } from '../../messages/cards/headline.ts';
+import { listSightings } from '../../domain/problems/sightings.ts';
 import { chooseIncidentTitle } from '../../domain/incident/problem-rows.ts';
 import { buildReportedTriage } from '../../advice/adapt-advice.ts';
 import { findNextAction } from './next-action.ts';
@@ -117,7 +118,8 @@ async function recordChanges(
   const reported = buildReportedTriage({ cluster, observation, diagnosis, releases: deps.releases }, null);
   const run = await store.findActiveRun(cluster.name);
   const announced = listAnnounced(reported, record, getRunScope(run === null ? [] : [run], observation.startedAt));
-  const tracked = open && (await trackIncident(store, open, { before, record, ended, observation, announced }));
+  const probe = { before, record, ended, observation, announced, formatCutOff };
+  const tracked = open && (await trackIncident(store, open, { ...probe, sightings: listSightings(diagnosis) }));
   const stored = {
     record,
     members: states,

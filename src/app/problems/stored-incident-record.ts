@@ -12,7 +12,7 @@ import {
 } from '../../domain/incident/incident-record.ts';
 import type { Incident } from '../../domain/incident/incident.ts';
 import { readTimelineRecord } from '../../domain/incident/timeline-record.ts';
-import { IMPACT_GROUPS } from '../../domain/cluster/impact.ts';
+import { STORED_INSTANCE } from '../../engine/execution/stored-interruptions.ts';
 import type { ProblemRecord } from '../../domain/problems/record.ts';
 import { META_KEYS } from '../../ports/meta-keys.ts';
 import type { MetaEntry, Store } from '../../ports/store.ts';
@@ -29,7 +29,6 @@ const END_REASONS = [
   'accepted',
   'eased',
 ] as const;
-const CONDITION = z.enum(IMPACT_GROUPS);
 
 const PROBLEM = z.object({
   ...STORED_PROBLEM_ID,
@@ -40,19 +39,13 @@ const PROBLEM = z.object({
   title: z.string(),
   titledAt: z.number(),
   former: z.object({ title: z.string(), forMs: z.number() }).optional(),
-});
-
-const INSTANCE = z.object({
-  name: z.string(),
-  current: z
-    .object({ member: z.string(), condition: CONDITION, after: z.number().nullable(), from: z.number() })
-    .nullable(),
-  totals: z.array(z.object({ condition: CONDITION, least: z.number(), most: z.number().nullable() })),
+  host: z.enum(['kept-running', 'restarted']).optional(),
+  users: z.object({ names: z.array(z.string()), count: z.number() }).optional(),
 });
 
 const RECORD = z.object({
   problems: lenientArray(PROBLEM),
-  instances: lenientArray(INSTANCE),
+  instances: lenientArray(STORED_INSTANCE),
   unlisted: z.array(z.string()),
   dismissed: lenientRecord(z.number()),
   isLeftToUsers: z.boolean(),

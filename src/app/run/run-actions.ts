@@ -50,13 +50,15 @@ export function buildRunActions(key: string, run: Run): readonly Action[] {
 }
 
 /** Returns the read-only buttons of a run's card, which open its details, its timeline or the cluster status. */
-function infoButtons({ id, cluster, state, plan }: Run): readonly CommandButton[] {
+function infoButtons({ id, cluster, state, plan, incident }: Run): readonly CommandButton[] {
   const details = { label: 'Details', line: `runs ${id}` };
   // The owners of instances look them up there, also while all goes well.
   const forOwners = listPlannedInstances(plan) === null ? [] : [details];
   if (state === 'approved' || state === 'running') return forOwners;
+  // The incident's report covers a repair.
+  const report = incident === null ? [{ label: 'Report', line: `timeline ${id} --format html` }] : [];
   if (state === 'succeeded' || state === 'rolled-back')
-    return [{ label: 'Timeline', line: `timeline ${id}` }, ...forOwners];
+    return [...report, { label: 'Timeline', line: `timeline ${id}` }, ...forOwners];
   return isEnded(state) && state !== 'expired'
     ? [{ label: 'Check status', line: `status ${cluster}` }, details]
     : [details];

@@ -251,7 +251,7 @@ async function postFile(ctx: CommandContext, target: TimelineTarget, format: Rep
     range: subject.range,
     head: subject.head,
     isImage: format === 'png',
-    isReport: format === 'html' && target.kind === 'incident',
+    isReport: format === 'html' && (target.kind === 'incident' || target.kind === 'run'),
     next: target.next,
   });
   await ctx.post({ message, data: timelineData(exported.entries.slice(-MAX_DATA_ENTRIES)), files: [file.value] });

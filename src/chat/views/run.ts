@@ -6,7 +6,7 @@ import { assertNever } from '../../domain/common/assert-never.ts';
 import { isHostMaintenance } from '../../domain/common/operation-names.ts';
 import { capitalizeRichText } from '../../domain/common/rich-text.ts';
 import type { RunData, RunsData } from '../../json/data.ts';
-import { requiresBreakGlass, readProcedure } from '../../domain/plan/plan.ts';
+import { requiresBreakGlass } from '../../domain/plan/plan.ts';
 import { listPlannedInstances } from '../../domain/plan/planned-instances.ts';
 import { formatApproveCommand } from '../../messages/cards/plan.ts';
 import { canRetry, findApprovalRequest } from '../../domain/run/admission.ts';
@@ -38,7 +38,13 @@ import {
 } from '../../messages/cards/run.ts';
 import { formatMeasuredDowntime } from '../../messages/runs/downtime.ts';
 import { measuredDowntime, measuredWait } from '../../domain/run/downtime.ts';
-import { buildReplanCommand, formatRunState, STEP_LABELS, formatStrategySummary } from '../../messages/cards/values.ts';
+import {
+  buildReplanCommand,
+  findFollowUp,
+  formatRunState,
+  STEP_LABELS,
+  formatStrategySummary,
+} from '../../messages/cards/values.ts';
 import { isoTime, clockTime, formatDuration, formatElapsed } from '../../text/time.ts';
 import { listTruncated, quoteOutput, splitSentences } from '../../text/grammar.ts';
 import { formatHostProgress, HOST_PROGRESS_COLUMNS } from '../../procedures/shared/host-messages.ts';
@@ -65,7 +71,6 @@ import { approvalCardBlocks, approvedPlanBlocks, commandBlocks, type ListStepSql
 import { nowBlock } from './remediation.ts';
 import { cardExplanationBlocks, fullExplanationBlocks } from './run-explanation.ts';
 import { formatExcludedFollowUp } from '../../procedures/shared/effect-messages.ts';
-import type { FollowUp } from '../../procedures/procedure.ts';
 import { getMessages } from '../../procedures/index.ts';
 import { getPackaging } from '../../domain/observation/packaging.ts';
 import { toSingleLine } from '../../domain/common/truncate.ts';
@@ -355,12 +360,6 @@ export function getRunTone(run: Run): Tone {
   if (tone === 'good' && run.explanation?.some((event) => event.code === 'not-in-step') === true) return 'warning';
   if (!requiresBreakGlass(run.plan)) return tone;
   return tone === 'good' ? 'warning' : tone === 'info' ? 'danger' : tone;
-}
-
-export function findFollowUp({ cluster, state, plan }: Run): FollowUp | undefined {
-  if (state !== 'succeeded' && state !== 'accepted') return undefined;
-  const procedure = readProcedure(plan);
-  return getMessages(procedure).followUp?.(cluster, procedure, getPackaging(plan));
 }
 
 /** The short form has only the warning, and leaves the steps to Details. */

@@ -13,7 +13,7 @@ import { truncateSentences } from '../../text/grammar.ts';
 import { code, heading, message, nextCommand, nextStepBlock, richTextParts, strong, text } from '../build.ts';
 import type { Action, Block, Message, Tone } from '../message.ts';
 import { nowBlock } from './remediation.ts';
-import { findFollowUp } from './run.ts';
+import { findFollowUp } from '../../messages/cards/values.ts';
 
 export interface EventView {
   readonly entry: TimelineEntry;

@@ -4,13 +4,15 @@
  * Invariant: while the incident is unresolved, every recorded probe advances this together with the cluster's record. A
  * problem ends here only when the cluster's record says so.
  */
+import type { InstanceGroup } from '../cluster/impact.ts';
 import type { ProblemKind } from '../diagnosis/problem-sources.ts';
 import { getProblemTraits } from '../finding/finding-kinds.ts';
+import type { Finding } from '../finding/finding.ts';
 import { toProblemKey, type AffectedInstance, type ProblemId } from '../observation/known-problems.ts';
 import type { ClusterObservation } from '../observation/observation.ts';
 import type { EndedProblem, RecordChange } from '../problems/advance.ts';
 import { listProblems, listUndoneWork, type OpenProblem, type ProblemRecord } from '../problems/record.ts';
-import { doesOwnDamage, isHostDown, isOnlyLossOfSight } from '../problems/sightings.ts';
+import { doesOwnDamage, isHostDown, isOnlyLossOfSight, type Sighting } from '../problems/sightings.ts';
 import { withoutSuperseded, withoutSymptoms } from '../problems/symptoms.ts';
 import { MINUTE_MS } from '../time/units.ts';
 import type { Incident } from './incident.ts';
@@ -36,6 +38,10 @@ export interface OwnedProblem extends ProblemId<ProblemKind> {
   readonly titledAt: number;
   /** The earlier title that it had the longest. */
   readonly former?: { readonly title: string; readonly forMs: number } | undefined;
+  /** What the uptime of a silent host showed when it returned. */
+  readonly host?: 'kept-running' | 'restarted' | undefined;
+  /** The instances that use the storage which the problem is about. */
+  readonly users?: InstanceGroup | undefined;
 }
 
 export interface IncidentRecord {
@@ -159,6 +165,9 @@ export interface IncidentProbe extends Pick<RecordChange, 'record' | 'ended'> {
   readonly observation: ClusterObservation;
   /** The keys of the alerts that a run in progress has announced. */
   readonly announced: ReadonlySet<string>;
+  readonly sightings: readonly Sighting[];
+  /** The title for a host that was called down, but has not restarted. */
+  readonly formatCutOff: (member: string) => string;
 }
 
 export function advanceIncidentRecord(owned: IncidentRecord, probe: IncidentProbe): IncidentRecord {
@@ -180,8 +189,10 @@ export function advanceIncidentRecord(owned: IncidentRecord, probe: IncidentProb
 function advanceOwnedProblems(
   problems: readonly OwnedProblem[],
   open: ReadonlyMap<string, OpenProblem>,
-  { before, record, ended, observation }: IncidentProbe,
+  probe: IncidentProbe,
 ): readonly OwnedProblem[] {
+  const { before, record, ended, observation, sightings } = probe;
+  const findings = new Map(sightings.map(({ key, finding }) => [key, finding]));
   const at = observation.endedAt;
   const ends = new Map(ended.map((problem) => [toProblemKey(problem), problem]));
   const advanced = problems.map((owned): OwnedProblem => {
@@ -189,7 +200,8 @@ function advanceOwnedProblems(
     const key = toProblemKey(owned);
     const [problem, last] = [open.get(key), ends.get(key)];
     const lastSeenAt = last?.lastSeenAt ?? before.probe?.endedAt ?? at;
-    if (last !== undefined) return { ...owned, end: { at, lastSeenAt, reason: last.end } };
+    if (last !== undefined)
+      return { ...withHostEvidence(owned, problems, probe), end: { at, lastSeenAt, reason: last.end } };
     // It has ended while the incident was resolved.
     if (problem === undefined) return endOwned(owned, record.ended[key] ?? at, 'cleared');
     if (problem.accepted !== undefined) return endOwned(owned, problem.accepted.at, 'accepted');
@@ -197,10 +209,32 @@ function advanceOwnedProblems(
     // Without a quorum, a host that is down only shows as unreachable.
     return isHostDown(owned) && open.has('quorum-lost')
       ? owned
-      : retitle(owned, problem.earlierTitle ?? problem.title, at);
+      : retitle(withUsers(owned, findings.get(key)), problem.earlierTitle ?? problem.title, at);
   });
   const dropped = new Set(advanced.filter(({ end }) => end !== null).slice(0, -MAX_ENDED_PROBLEMS));
   return advanced.filter((problem) => !dropped.has(problem));
+}
+
+/** A silent host is called down, until its uptime shows whether it was. */
+function withHostEvidence(
+  owned: OwnedProblem,
+  problems: readonly OwnedProblem[],
+  { observation, formatCutOff }: IncidentProbe,
+): OwnedProblem {
+  const node = observation.members.find(({ member }) => member === owned.member);
+  const uptimeMs = node?.facts?.uptimeMs;
+  if (owned.kind !== 'member-unreachable' || node === undefined || uptimeMs === undefined) return owned;
+  const hasBootedSince = ({ after, from }: OwnedProblem): boolean =>
+    observation.endedAt - uptimeMs > (after ?? from - ESCALATION_MS);
+  if (hasBootedSince(owned)) return { ...owned, host: 'restarted' };
+  if (problems.some((other) => other.member === owned.member && hasBootedSince(other))) return owned;
+  const title = isHostDown(owned) && { title: formatCutOff(node.member), former: undefined };
+  return { ...owned, ...title, host: 'kept-running' };
+}
+
+function withUsers(owned: OwnedProblem, finding: Finding | undefined): OwnedProblem {
+  if (finding === undefined || !('instanceCount' in finding.says)) return owned;
+  return { ...owned, users: { names: finding.says.instances, count: finding.says.instanceCount } };
 }
 
 function endOwned(owned: OwnedProblem, at: number, reason: OwnedProblemEnd['reason']): OwnedProblem {

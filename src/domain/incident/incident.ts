@@ -7,6 +7,7 @@ import type { ClusterName, IncidentId, RunId } from '../common/ids.ts';
 import type { IncidentEvent } from '../timeline/event-payloads.ts';
 import type { Platform } from '../common/person.ts';
 import { TIMELINE_KINDS, type UnrenderedEntry } from '../timeline/timeline.ts';
+import type { StoredWriteUp } from './write-up.ts';
 
 export const INCIDENT_STATES = ['open', 'acknowledged', 'mitigated', 'resolved'] as const;
 export type IncidentState = (typeof INCIDENT_STATES)[number];
@@ -64,6 +65,8 @@ export interface Incident extends NewIncident {
   readonly summary: string | null;
   /** Set if a user has replaced its title. */
   readonly isRetitled?: true;
+  /** Absent until a user has edited the report. */
+  readonly writeUp?: StoredWriteUp;
   /** Linked runs, oldest first. */
   readonly runs: readonly RunId[];
 }

@@ -1,5 +1,5 @@
 /**
- * Adds up how long each instance of an incident was affected, in time linear in their number. Times are epoch ms.
+ * Adds up how long each instance of an incident or a run was affected, in time linear in their number. Times are epoch ms.
  *
  * Invariant: an instance on a silent host only may have been down, until its host returns and its process shows.
  */
@@ -20,11 +20,19 @@ interface Stretch {
   readonly from: number;
 }
 
+/** A stretch that has ended after `until`, and by `to`. */
+export interface Span extends Omit<Stretch, 'condition'> {
+  readonly until: number;
+  readonly to: number;
+}
+
 /** `most` is null if the start of a stretch was not observed. */
 interface Total {
   readonly condition: ImpactGroup;
   readonly least: number;
   readonly most: number | null;
+  /** Oldest first. Lockstep 0.7.0 and earlier stored none. */
+  readonly spans: readonly Span[];
 }
 
 export interface OwnedInstance {
@@ -62,13 +70,23 @@ export function endStretch(
   { condition, until, to }: StretchEnd,
 ): OwnedInstance {
   if (current === null) return { name, current, totals };
-  const { least, most } = totals.find((total) => total.condition === condition) ?? { least: 0, most: 0 };
+  const { member, after, from } = current;
+  const { least = 0, most = 0, spans = [] } = totals.find((total) => total.condition === condition) ?? {};
   const total = {
     condition,
-    least: least + Math.max(0, until - current.from),
-    most: most === null || current.after === null ? null : most + Math.max(0, to - current.after),
+    least: least + Math.max(0, until - from),
+    most: most === null || after === null ? null : most + Math.max(0, to - after),
+    spans: appendSpan(spans, { member, after, from, until: Math.max(from, until), to }),
   };
   return { name, current: null, totals: [...totals.filter((other) => other.condition !== condition), total] };
+}
+
+const MAX_SPANS = 20;
+
+/** Beyond the limit, the last span only grows by a time in which the instance may have been affected. */
+function appendSpan(spans: readonly Span[], span: Span): readonly Span[] {
+  const last = spans[MAX_SPANS - 1];
+  return last === undefined ? [...spans, span] : spans.with(-1, { ...last, to: span.to });
 }
 
 interface InstanceProbe {
@@ -208,6 +226,7 @@ function listRebooted({ problems, instances }: Owned, { observation }: InstanceP
         condition: 'down',
         least: afterBootMs,
         most: after === undefined ? null : startedAt - after,
+        spans: [{ member, after: after ?? null, from: startedAt - afterBootMs, until: startedAt, to: startedAt }],
       };
       return [{ name, current: null, totals: [total] }];
     }),
@@ -243,6 +262,7 @@ export interface InstanceDowntime {
   readonly condition: ImpactGroup;
   readonly duration: DurationRange;
   readonly isOngoing: boolean;
+  readonly spans: readonly Span[];
 }
 
 /**
@@ -255,9 +275,10 @@ export function listDowntimes(instances: readonly OwnedInstance[], lastSeenAt: n
     const { totals } =
       current === null ? instance : endStretch(instance, { ...current, until: lastSeenAt, to: lastSeenAt });
     const shown = totals.filter(({ condition }) => condition !== 'unmanaged' || totals.length === 1);
-    return shown.map(({ condition, least, most }) => {
+    return shown.map(({ condition, least, most, spans }) => {
       const isOngoing = current?.condition === condition;
-      return { name, condition, isOngoing, duration: { least, most: isOngoing ? Infinity : (most ?? Infinity) } };
+      const duration = { least, most: isOngoing ? Infinity : (most ?? Infinity) };
+      return { name, condition, isOngoing, duration, spans };
     });
   });
 }

@@ -1,4 +1,4 @@
-/** Derives the facts of a report's summary: the incident's start, its causes and the detection time. */
+/** Derives the facts of a report: the incident's start, its causes and the detection time. */
 import { getFindingTraits } from '../finding/finding-kinds.ts';
 import { isHealthyKind } from '../finding/finding.ts';
 import type { Run } from '../run/run.ts';

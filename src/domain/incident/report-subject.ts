@@ -3,12 +3,14 @@
  * members, and the members' states before the first entry. Anything on which two export formats could disagree is
  * decided here or in `swimlanes.ts`.
  */
-import type { IncidentRecord } from './incident-record.ts';
+import { EMPTY_INCIDENT_RECORD, type IncidentRecord } from './incident-record.ts';
 import type { Incident } from './incident.ts';
 import { listProblemRows, sortByHarm, type ProblemRow } from './problem-rows.ts';
 import { readTimelineRecord } from './timeline-record.ts';
 import { MINUTE_MS } from '../time/units.ts';
+import type { Interruptions } from '../run/interruptions.ts';
 import type { Run } from '../run/run.ts';
+import { getStepKind } from '../run/steps.ts';
 import type { ChainLink } from '../timeline/timeline-chain.ts';
 import { orderTimeline, type OrderedEntry } from '../timeline/timeline-order.ts';
 import { getReportedState, type TimelineEntry } from '../timeline/timeline.ts';
@@ -45,6 +47,8 @@ export interface ReportSubjectInput {
   readonly lastProbeAt?: number | undefined;
   /** What the incident owns. Without it, that is read from the entries. */
   readonly record?: IncidentRecord | undefined;
+  /** What the run has measured, if the export is about one that evacuates or restores. */
+  readonly interruptions?: Interruptions | undefined;
 }
 
 /** Epoch ms, inclusive at both ends. */
@@ -54,6 +58,8 @@ export interface TimeRange {
 }
 
 export interface ReportSubject extends Omit<ReportSubjectInput, 'entries' | 'states'> {
+  /** The run that the export is about. */
+  readonly run: Run | null;
   readonly record: IncidentRecord;
   /** In the order of their start. */
   readonly problems: readonly ProblemRow[];
@@ -67,8 +73,8 @@ export interface ReportSubject extends Omit<ReportSubjectInput, 'entries' | 'sta
   /** The periods in which a cluster was not probed, oldest first. */
   readonly gaps: readonly TimeRange[];
   /**
-   * From the first event to the last, or to the export time if the incident or run is still in progress. Null if there
-   * are no entries.
+   * From the first event to the last, or to the export time if the incident or run is still in progress. That of a
+   * run is the time in which it ran. Null if there are no entries.
    */
   readonly range: TimeRange | null;
 }
@@ -78,10 +84,15 @@ export const ONSET_MARGIN_MS = 2 * MINUTE_MS;
 
 export function createReportSubject(input: ReportSubjectInput): ReportSubject {
   const entries = orderTimeline(input.entries);
-  const all = orderTimeline([...input.states, ...input.entries]).map(({ entry }) => entry);
-  const record = input.record ?? readTimelineRecord(input.entries.toSorted((a, b) => a.sequence - b.sequence));
+  const all = orderTimeline([...input.states, ...markReboots(input)]).map(({ entry }) => entry);
   const runs = [...input.runs].sort((a, b) => a.createdAt - b.createdAt || compare(a.id, b.id));
-  const knownUntil = Math.min(input.incident?.resolved?.at ?? Infinity, input.lastProbeAt ?? input.madeAt);
+  const run = input.kind === 'run' ? (runs.find(({ id }) => id === input.name) ?? null) : null;
+  const record =
+    run === null ? readRecord(input) : { ...EMPTY_INCIDENT_RECORD, instances: input.interruptions?.instances ?? [] };
+  const probedAt = input.interruptions?.probedAt ?? input.lastProbeAt ?? input.madeAt;
+  const knownUntil = Math.min(input.incident?.resolved?.at ?? Infinity, probedAt);
+  // What happened while a run waited for its start is not the run's.
+  const states = run?.startedAt === null ? [] : all.filter((entry) => getReportedState(entry) !== null);
   return {
     ...input,
     entries,
@@ -89,7 +100,8 @@ export function createReportSubject(input: ReportSubjectInput): ReportSubject {
     problems: listProblemRows(record, runs, knownUntil),
     onset: findOnset(record),
     knownUntil,
-    states: all.filter((entry) => getReportedState(entry) !== null),
+    states,
+    run,
     gaps: all
       .flatMap(({ kind, since, happenedAt }) =>
         kind === 'not-seen' ? [{ from: since ?? happenedAt, to: happenedAt }] : [],
@@ -97,8 +109,26 @@ export function createReportSubject(input: ReportSubjectInput): ReportSubject {
       .toSorted((a, b) => a.from - b.from),
     members: listMembers(input),
     runs,
-    range: getTimeRange(input, entries),
+    range:
+      run?.startedAt == null ? getTimeRange(input, entries) : { from: run.startedAt, to: run.endedAt ?? input.madeAt },
   };
+}
+
+/** A reboot can fall between two probes, so its member counts as stopped from when the step was sent. */
+function markReboots({ entries, runs }: ReportSubjectInput): readonly TimelineEntry[] {
+  const reboots = runs
+    .flatMap(({ steps }) => steps)
+    .filter((step) => getStepKind(step) === 'reboot' && step.state === 'done' && step.takenBy === undefined);
+  const starts = new Set(reboots.map(({ member, startedAt }) => `${member} ${startedAt}`));
+  return entries.map((entry) =>
+    entry.kind === 'step-started' && starts.has(`${entry.member} ${entry.happenedAt}`)
+      ? { ...entry, kind: 'member-state', state: 'stopped' }
+      : entry,
+  );
+}
+
+function readRecord({ record, entries }: ReportSubjectInput): IncidentRecord {
+  return record ?? readTimelineRecord(entries.toSorted((a, b) => a.sequence - b.sequence));
 }
 
 function findOnset({ problems, isFromTimeline }: IncidentRecord): number | null {

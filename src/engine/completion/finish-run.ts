@@ -20,6 +20,7 @@ import { loadRunStart } from '../admission/start-record.ts';
 import type { RunContext } from '../run-context.ts';
 import { removeOwnPatch, releaseMembers } from './clean-up.ts';
 import { completeVerifiedRun } from './complete-verified.ts';
+import { recordInterruptions } from '../execution/stored-interruptions.ts';
 
 export async function finishRun(context: RunContext, outcome: RunOutcome): Promise<Run> {
   switch (outcome.kind) {
@@ -84,6 +85,7 @@ function adviseAfterPause(run: Run, why: readonly RunEvent[]): RunEvent {
 async function inspectInstances(context: RunContext, run: Run): Promise<readonly [readonly RunEvent[], RunEvent?]> {
   if (!['evacuate', 'restore', 'reboot', 'update-hosts', 'remove'].includes(run.strategy)) return [[]];
   const { observation, diagnosis } = await reprobeCluster(context);
+  await recordInterruptions(context.deps.store, run, observation);
   const instances = compareInstances(run, observation, await loadRunStart(context.deps.store, run));
   const hasCopy = diagnosis.findings.some((one) => risksSecondCopy(one) || one.kind === 'instance-unverified');
   return hasCopy ? [instances, { code: 'explain', cluster: run.cluster }] : [instances];

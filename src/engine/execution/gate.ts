@@ -37,6 +37,7 @@ import { buildPlanInput, reprobeForPlan, type RunSnapshot } from '../reprobe.ts'
 import type { RunContext } from '../run-context.ts';
 import { readProcedure } from '../../domain/plan/plan.ts';
 import { getPackaging } from '../../domain/observation/packaging.ts';
+import { recordInterruptions } from './stored-interruptions.ts';
 
 const PROBE_INTERVAL_MS = 1_000;
 /** Most waits end with the next probe, and are worth an edit of the card only if probes take this long. */
@@ -91,6 +92,7 @@ export async function awaitGate(context: RunContext, run: Run, step: Step): Prom
   let faultySince: number | undefined;
   for (;;) {
     const snapshot = await joinProbe(context, run, step);
+    await recordInterruptions(deps.store, run, snapshot.observation);
     const now = deps.clock.monotonicMs();
     if (draining.aborted || (await journal.read()).abortRequestedBy !== null) return { kind: 'interrupted' };
     const waitedMs = now - (closedAt ?? now);

@@ -15,6 +15,7 @@ import { extendLease, hasLease, renewLease, VERIFY_LEASE_MS } from '../lease/run
 import { reprobeCluster, type RunSnapshot } from '../reprobe.ts';
 import { loadRunStart } from '../admission/start-record.ts';
 import { listRemainingSteps, runSteps } from './execute-step.ts';
+import { recordInterruptions } from './stored-interruptions.ts';
 import {
   type RunOutcome,
   buildStepFailureOutcome,
@@ -45,6 +46,7 @@ export async function verifyRun(context: RunContext, run: Run): Promise<RunOutco
     if (current.abortRequestedBy !== null) return { kind: 'aborted', run: current };
     const probedAt = deps.clock.monotonicMs();
     const snapshot = await reprobeCluster(context);
+    await recordInterruptions(deps.store, current, snapshot.observation);
     history = updateVerifyHistory(history, snapshot.observation, snapshot.diagnosis, plan.baseline.targets);
     if (history.allReadyAt !== null) times.allReady = Math.min(times.allReady, probedAt);
     // Steps that must wait for verification, such as restoring automatic healing, which is safe only once every member

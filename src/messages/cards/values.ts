@@ -7,6 +7,7 @@ import { formatRequestCommand } from '../../domain/plan/operations/requests.ts';
 import { readProcedure } from '../../domain/plan/plan.ts';
 import { isScheduled, type Run, type RunState, type StepState } from '../../domain/run/run.ts';
 import type { DaemonStateData } from '../../json/data.ts';
+import type { FollowUp } from '../../procedures/procedure.ts';
 import { getMessages } from '../../procedures/index.ts';
 import { clockTime } from '../../text/time.ts';
 import { type VerbForms, VERBS } from '../../text/verbs.ts';
@@ -98,4 +99,10 @@ export function formatRunState(run: Pick<Run, 'state' | 'plan' | 'createdAt'>): 
   return isScheduled(run)
     ? `approved, starts ${clockTime(run.plan.startsAt ?? 0, run.createdAt)}`
     : RUN_STATE_LABELS[run.state];
+}
+
+export function findFollowUp({ cluster, state, plan }: Run): FollowUp | undefined {
+  if (state !== 'succeeded' && state !== 'accepted') return undefined;
+  const procedure = readProcedure(plan);
+  return getMessages(procedure).followUp?.(cluster, procedure, getPackaging(plan));
 }

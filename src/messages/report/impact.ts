@@ -1,13 +1,10 @@
-/** "Impact" in a report's summary: what became of the instances, the API and the members, and for about how long. */
+/** "Impact" in a report: what became of the instances, the API and the members, and for about how long. */
 import { toInstanceGroup } from '../../domain/cluster/impact.ts';
 import { toInstanceLabel } from '../../domain/cluster/instances.ts';
 import { groupBy } from '../../domain/common/group-by.ts';
 import type { ProblemKind } from '../../domain/diagnosis/problem-sources.ts';
 import { findImpact } from '../../domain/incident/incident-impact.ts';
-import type { Incident } from '../../domain/incident/incident.ts';
 import { listDowntimes, type InstanceDowntime } from '../../domain/incident/instance-downtime.ts';
-import { listRemovedMembers } from '../../domain/incident/post-mortem.ts';
-import { measureRows } from '../../domain/incident/problem-series.ts';
 import type { ReportSubject } from '../../domain/incident/report-subject.ts';
 import {
   buildSwimlanes,
@@ -15,24 +12,26 @@ import {
   getMemberDowntime,
   getOutageDuration,
   isDowntime,
-  isLastSeenDown,
   measureGaps,
   type Outage,
   type Swimlane,
 } from '../../domain/incident/swimlanes.ts';
 import { isHostDown } from '../../domain/problems/sightings.ts';
+import { expectedDowntime } from '../../domain/run/downtime.ts';
+import { movesInstances } from '../../domain/run/interruptions.ts';
+import type { Run } from '../../domain/run/run.ts';
 import { MINUTE_MS, type DurationRange } from '../../domain/time/units.ts';
-import { inflect, listTruncated } from '../../text/grammar.ts';
+import { capitalize, inflect, listTruncated } from '../../text/grammar.ts';
 import { formatInstanceNames } from '../../text/instance-names.ts';
-import { formatInstanceFate, formatPastCondition, formatStillDown } from '../impact.ts';
-import { getPossibleDowntime, groupDowntimes } from './problems.ts';
+import { formatInstanceFate, formatPastCondition } from '../impact.ts';
+import { formatMeasuredDowntime } from '../runs/downtime.ts';
+import { getPossibleDowntime, groupDowntimes, listStorageFailures } from './instances.ts';
 import { formatRoundedDuration, formatRoundedRange, isSameLength } from './rounding.ts';
 
 const MAX_GROUPS = 3;
-const STORAGE_KINDS: ReadonlySet<ProblemKind> = new Set(['pool-unavailable', 'space-low', 'ceph-unhealthy']);
 const DATABASE_DISK_KINDS: ReadonlySet<ProblemKind> = new Set(['disk-low', 'disk-read-only']);
 
-export function listImpactSentences(subject: ReportSubject, incident: Incident): readonly string[] {
+export function listIncidentImpact(subject: ReportSubject): readonly string[] {
   const lanes = buildSwimlanes(subject);
   const downtimes = listDowntimes(subject.record.instances, subject.knownUntil);
   const sentences = [
@@ -42,12 +41,31 @@ export function listImpactSentences(subject: ReportSubject, incident: Incident):
     ...listApiSentences(subject, lanes),
     ...listRunningInstances(subject, downtimes),
     ...listCutOffHost(subject, lanes, downtimes),
-    ...listMissingMembers(subject, incident, lanes),
-    ...listMissingInstances(incident, downtimes),
     ...subject.runs.flatMap((run) => formatInstanceFate(run) ?? []),
     ...listGap(subject),
   ];
   return [...new Set(sentences)];
+}
+
+export function listRunImpact(subject: ReportSubject, run: Run): readonly string[] {
+  if (run.startedAt === null) return ['The run has not started, so it has changed nothing.'];
+  const downtimes = listDowntimes(subject.record.instances, subject.knownUntil);
+  const isExpected = (expectedDowntime(run.plan) ?? 'none') !== 'none';
+  const measured =
+    formatMeasuredDowntime(run) ?? (isExpected ? 'The downtime of the cluster API was not measured.' : null);
+  return [
+    ...(downtimes.length > 0 ? listStoppedInstances(subject, downtimes) : [formatUninterrupted(subject, run)]),
+    ...[formatInstanceFate(run) ?? []].flat(),
+    ...(measured === null ? listApiSentences(subject, buildSwimlanes(subject)) : [measured]),
+  ];
+}
+
+function formatUninterrupted({ interruptions }: ReportSubject, run: Run): string {
+  const isKnown = movesInstances(run.plan) ? interruptions !== undefined : run.plan.instancesStopped === 0;
+  if (!isKnown) return 'The effect on instances was not recorded.';
+  return run.state === 'succeeded'
+    ? 'The run interrupted no instance.'
+    : 'The run was not seen to interrupt an instance.';
 }
 
 function formatLength(duration: DurationRange): string {
@@ -68,24 +86,17 @@ function listStoppedInstances({ record }: ReportSubject, downtimes: readonly Ins
     const [first] = group;
     return `${formatNames(group)} ${formatPastCondition(first.condition, group.length)} for ${formatOwnLength(first)}.`;
   });
-  if (groups.length > MAX_GROUPS) sentences.push('The details list more instances.');
+  if (groups.length > MAX_GROUPS) sentences.push('The table lists more instances.');
   if (record.unlisted.length > 0)
     sentences.push(`The instances on ${listTruncated(record.unlisted)} ${formatPastCondition('unknown', 2)}.`);
   return sentences;
 }
 
-/** The record counts an instance by its process, which goes on running while its storage fails. */
 function listStorageEffect(subject: ReportSubject): readonly string[] {
-  const failed = subject.record.problems.filter(({ kind, wasAlert }) => wasAlert && STORAGE_KINDS.has(kind));
-  if (failed.length === 0) return [];
-  const members = [...new Set(failed.flatMap(({ member }) => member ?? []))].toSorted();
-  const where = members.length === 0 ? '' : ` on ${listTruncated(members)}`;
-  // Ceph's health does not say whether its clients were blocked.
-  const isCertain = failed.every(({ kind }) => kind !== 'ceph-unhealthy');
-  const effect = isCertain ? 'could not write' : 'may have been unable to write or to start';
-  const rows = subject.problems.filter(({ kind }) => STORAGE_KINDS.has(kind));
-  const length = rows.length === 0 ? null : formatRoundedRange(measureRows(subject, rows));
-  return [`Instances that use the affected storage${where} ${effect}${length === null ? '' : ` for ${length}`}.`];
+  return listStorageFailures(subject).map(({ users, effect, duration }) => {
+    const length = formatRoundedRange(duration);
+    return `${capitalize(users)} ${effect}${length === null ? '' : ` for ${length}`}.`;
+  });
 }
 
 /** A probe writes nothing, so it cannot see that requests fail for this reason. */
@@ -127,29 +138,23 @@ function formatUnmanaged(running: readonly InstanceDowntime[], all: readonly Ins
   return `${formatNames(running)} ${formatPastCondition('unmanaged', running.length)}${length === null ? '' : ` for ${length}`}.`;
 }
 
-/** A silent host is called down, until its instances show that it has not stopped. */
+/** Lockstep 0.7.0 and earlier did not record a host's uptime, so there its instances show that it has not stopped. */
 function listCutOffHost(
   { record }: ReportSubject,
   lanes: readonly Swimlane[],
   downtimes: readonly InstanceDowntime[],
 ): readonly string[] {
-  const [lane, other] = lanes.filter(({ segments }) => segments.some(isDowntime));
-  // With a second member out of service, the instances may be those of that member.
-  if (lane === undefined || other !== undefined || downtimes.length === 0) return [];
-  const wasCalledDown = record.problems.some((problem) => problem.member === lane.member && isHostDown(problem));
   const hasKeptRunning = downtimes.every(({ condition, isOngoing }) => condition === 'unmanaged' && !isOngoing);
-  if (!wasCalledDown || !hasKeptRunning) return [];
-  return [
-    `${lane.member} did not restart, so it was probably cut off from the network.`,
-    'Users may have been unable to reach its instances.',
-  ];
-}
-
-function listMissingInstances({ resolved }: Incident, downtimes: readonly InstanceDowntime[]): readonly string[] {
-  if (resolved !== null) return [formatStillDown(downtimes) ?? []].flat();
-  const affected = downtimes.filter(({ isOngoing }) => isOngoing);
-  if (affected.length === 0) return [];
-  return [`${formatNames(affected)} ${inflect(affected.length, 'was', 'were')} still affected at the last probe.`];
+  // With a second member out of service, the instances may be those of that member.
+  const isAlone = lanes.filter(({ segments }) => segments.some(isDowntime)).length === 1;
+  const isImplied = downtimes.length > 0 && hasKeptRunning && isAlone;
+  const cutOff = record.problems.filter(
+    (problem) => isHostDown(problem) && (problem.host === undefined ? isImplied : problem.host === 'kept-running'),
+  );
+  const hosts = [...new Set(cutOff.flatMap(({ member }) => member ?? []))];
+  if (hosts.length === 0) return [];
+  const their = inflect(hosts.length, 'its', 'their');
+  return [`${listTruncated(hosts)} did not restart, but users may have been unable to reach ${their} instances.`];
 }
 
 function listApiSentences(subject: ReportSubject, lanes: readonly Swimlane[]): readonly string[] {
@@ -223,23 +228,6 @@ function formatMemberState({ segments }: Swimlane): string {
   const states = new Set(segments.filter(isDowntime).map(({ state }) => state));
   if (states.has('unreachable')) return states.size === 1 ? 'unreachable' : 'unreachable or out of service';
   return states.size === 1 && states.has('waiting') ? 'running but unable to serve requests' : 'out of service';
-}
-
-function listMissingMembers(
-  subject: ReportSubject,
-  { cluster, resolved }: Incident,
-  lanes: readonly Swimlane[],
-): readonly string[] {
-  const removed = listRemovedMembers(subject.runs);
-  const missing = lanes
-    .filter(isLastSeenDown)
-    .map(({ member }) => member)
-    .filter((member) => !removed.includes(`${cluster}/${member}`));
-  if (missing.length === 0) return [];
-  const names = listTruncated(missing);
-  return resolved === null
-    ? [`${names} ${inflect(missing.length, 'has', 'have')} not been seen back in service yet.`]
-    : [`${names} had not been seen back in service when the incident was resolved.`];
 }
 
 function listGap({ gaps, range }: ReportSubject): readonly string[] {

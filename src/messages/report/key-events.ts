@@ -1,4 +1,4 @@
-/** Selects the key events of a report. The caller escapes the text. */
+/** Selects the key events for the report of a cluster's timeline. The caller escapes the text. */
 import { isHealthyKind } from '../../domain/finding/finding.ts';
 import { mayExplainIncident } from '../../domain/incident/post-mortem.ts';
 import type { ReportSubject } from '../../domain/incident/report-subject.ts';

@@ -5,27 +5,14 @@ export const REPORT_PAGE = {
   generated: (at: string, generator: string) => `Generated ${at} by ${generator}. All times are UTC.`,
   skip: () => 'Skip to the full log',
   chart: () => 'Timeline chart',
-  keyEvents: () => 'Key events',
-  omittedEvents: (count: number) => `${count} more ${count === 1 ? 'event is' : 'events are'} in the full log.`,
   fullLog: () => 'Full log',
-  impact: () => 'Impact',
-  course: () => 'What happened',
-  fix: () => 'Fix',
   details: () => 'Details',
-  milestones: () => 'Milestones',
-  downtime: () => 'Downtime',
-  foldedPart: () => 'Details: exact times, key events and the full log',
-  openItems: () => 'Open items',
+  foldedPart: () => 'Details: exact times and the full log',
+  commands: () => 'Commands run',
   noRun: () => 'This report includes no runs.',
   nothingSent: () => 'No commands were sent to any member.',
   noMember: () => 'none (cluster-wide)',
-  impactColumns: () => ['Member', 'Downtime', 'State history'],
   entryColumns: () => ['#', 'Time', 'Actor', 'Member', 'Event', 'Remarks'],
-  followUps: () => [
-    'How could we have detected this earlier?',
-    'How could we have prevented this?',
-    'Assign an owner and a due date to each item',
-  ],
 } as const;
 
 /**
@@ -41,6 +28,7 @@ export const CHART_MESSAGES = {
   changedBetween: () => 'changed between probes',
   notDrawn: (members: number) => ` ${members} more members are not shown.`,
   moreProblems: (count: number) => (count === 0 ? '' : ` Problems that did less harm are not shown (${count}).`),
+  moreInstances: (count: number) => (count === 0 ? '' : ' The table has more instances.'),
   description: (range: string, more: string) => `${range} The state of each member over time.${more}`,
   older: (entries: number) =>
     ` ${entries === 1 ? 'One older entry is' : `${entries} older entries are`} shown at the left edge.`,

@@ -1,4 +1,4 @@
-/** Rounds the durations and times of a report's summary. The folded part of the report has the exact ones. */
+/** Rounds the durations and times of a report. Its folded part has the exact ones. */
 import { DAY_MS, HOUR_MS, MINUTE_MS, type DurationRange } from '../../domain/time/units.ts';
 import { formatDuration, isoTime } from '../../text/time.ts';
 
@@ -58,4 +58,10 @@ export function formatDate(at: number): string {
 export function formatMinute(at: number, start: number): string {
   const time = isoTime(at).slice(11, 16);
   return formatDate(at) === formatDate(start) ? time : `${formatDate(at).slice(0, -5)} ${time}`;
+}
+
+/** Returns `04:07 to 04:47`, `04:07` or, without an end, `since 04:07`. */
+export function formatMinuteRange(from: number, to: number | null, start: number): string {
+  const first = formatMinute(from, start);
+  return to === null ? `since ${first}` : [...new Set([first, formatMinute(to, start)])].join(' to ');
 }

@@ -1,12 +1,11 @@
 /**
- * Builds the exact parts of a report other than the timeline: facts, downtime, detection, resolution and open items. The
+ * Builds the exact parts of a report other than the timeline: its milestones and the members' downtime. The
  * functions are pure and return plain text that the caller must escape.
  */
-import { formatDuration, shortTime } from '../../text/time.ts';
+import { formatDuration } from '../../text/time.ts';
 import { toVisibleLine } from '../../domain/common/escape-text.ts';
-import { formatPlan } from '../plans/index.ts';
 import type { Incident } from '../../domain/incident/incident.ts';
-import { findFirstFault, getDetectionTime, listRemovedMembers } from '../../domain/incident/post-mortem.ts';
+import { findFirstFault, getDetectionTime } from '../../domain/incident/post-mortem.ts';
 import {
   isDowntime,
   measureGaps,
@@ -23,12 +22,9 @@ import {
   listIncidentMilestones,
   formatReportRange,
   formatReportRunSummary,
-  getDisplayKind,
   STATE_LABELS,
 } from './common.ts';
-import { formatExcludedFollowUp } from '../../procedures/shared/effect-messages.ts';
-
-export type LabeledValue = readonly [label: string, value: string];
+import type { LabeledValue } from './blocks.ts';
 
 export function listReportFacts(subject: ReportSubject): readonly LabeledValue[] {
   const { incident, cluster, runs } = subject;
@@ -42,7 +38,6 @@ export function listReportFacts(subject: ReportSubject): readonly LabeledValue[]
           ['Lead', incident.lead === null ? 'unassigned' : toVisibleLine(incident.lead)],
           ...listIncidentMilestones(incident),
           ...listResponseTimes(subject, incident),
-          ...(incident.summary === null ? [] : [['Resolution summary', toVisibleLine(incident.summary)] as const]),
         ];
   return [
     ...first,
@@ -97,11 +92,8 @@ export function buildReportImpact(subject: ReportSubject): Impact {
             ? 'No probe found all members out of service at the same time.'
             : `All observed members were ${out} for ${formatTotal(totalOutages)}.${wasUnreachable ? '' : ' The cluster could not be managed during that time.'}`,
         ];
-  const instanceImpact = subject.runs
-    .filter(({ startedAt }) => startedAt !== null)
-    .map(({ id, plan }) => `Planned impact of run ${id} on instances: ${toVisibleLine(formatPlan(plan).instances)}`);
   return {
-    sentences: [...sentences, ...unrelated, ...listUnobserved(subject, outages), ...instanceImpact],
+    sentences: [...sentences, ...unrelated, ...listUnobserved(subject, outages)],
     members: lanes.map((lane) => ({
       member: subject.cluster === null ? `${lane.cluster ?? '?'}/${lane.member}` : lane.member,
       out: lane.segments.every(({ state }) => state === 'unknown')
@@ -134,60 +126,5 @@ function listUnobserved(subject: ReportSubject, outages: readonly Outage[]): rea
     ...(gapMs > 0
       ? [`There was no probe for ${formatDuration(gapMs)}, so the state during that time is unknown.`]
       : []),
-  ];
-}
-
-export function buildReportDetection(subject: ReportSubject): readonly string[] {
-  const { entries, incident, onset } = subject;
-  const opened = incident === null ? [] : [`Opened by ${ORIGIN_LABELS[incident.origin]}.`];
-  const own = incident === null || onset === null ? undefined : findFirstFault(subject, incident.opened.at);
-  const entry = own ?? entries.find((each) => getDisplayKind(each.entry) === 'finding-appeared')?.entry;
-  if (entry === undefined) return [...opened, 'No findings were recorded.'];
-  const between = entry.since === undefined ? '' : `, began after ${shortTime(entry.since)}`;
-  return [
-    ...opened,
-    `First finding at ${shortTime(entry.happenedAt)}${between} (entry ${entry.sequence}): ${entry.text}`,
-  ];
-}
-
-const ORIGIN_LABELS = { person: 'a user', recover: 'a recovery request', watch: 'monitoring' } as const;
-
-export function buildReportResolution({ runs }: ReportSubject): readonly string[] {
-  return runs.flatMap(({ id, strategy, state, endedAt }) =>
-    state === 'succeeded' && endedAt !== null
-      ? `Run ${id} (${strategy}) completed and was verified at ${shortTime(endedAt)}.`
-      : [],
-  );
-}
-
-/** Lists the open items that can be derived from the recorded data. Readers add their own follow-ups. */
-export function listOpenItems(subject: ReportSubject): readonly string[] {
-  const { incident, runs } = subject;
-  const open = runs.filter(({ endedAt, state }) => endedAt === null && state !== 'rejected');
-  const accepted = runs.filter(({ state }) => state === 'accepted');
-  const excludedMembers = runs.flatMap(({ state, plan }) =>
-    (state === 'succeeded' || state === 'accepted') && plan.givenUp !== undefined
-      ? [toVisibleLine(formatExcludedFollowUp(plan.givenUp))]
-      : [],
-  );
-  const removed = listRemovedMembers(runs);
-  const membersDown = buildSwimlanes(subject).flatMap((lane) => {
-    if (removed.includes(`${lane.cluster ?? ''}/${lane.member}`)) return [];
-    const last = lane.segments.at(-1);
-    return last === undefined || last.state === 'serving'
-      ? []
-      : [`${lane.member} was last seen ${STATE_LABELS[last.state]}.`];
-  });
-  return [
-    ...(incident !== null && incident.state !== 'resolved'
-      ? [`Incident ${incident.id} is ${incident.state} and has not been resolved.`]
-      : []),
-    ...open.map(({ id, state }) => `Run ${id} has not ended (state: ${state}).`),
-    ...accepted.map(
-      ({ id }) =>
-        `Run ${id} was manually marked complete without verification and does not count as a success. See its card for details.`,
-    ),
-    ...excludedMembers,
-    ...membersDown,
   ];
 }

@@ -1,4 +1,4 @@
-/** The title of a report, and the line below it with the incident's date, times and severity. */
+/** The title of a report, and the line below it with its date and times. */
 import { assertNever } from '../../domain/common/assert-never.ts';
 import { toVisibleLine } from '../../domain/common/escape-text.ts';
 import { hasUserTitle, type Incident } from '../../domain/incident/incident.ts';
@@ -7,17 +7,19 @@ import { findStart } from '../../domain/incident/post-mortem.ts';
 import { measureRows } from '../../domain/incident/problem-series.ts';
 import type { ReportSubject } from '../../domain/incident/report-subject.ts';
 import { buildSwimlanes, findOutages, getMemberDowntime, getOutageDuration } from '../../domain/incident/swimlanes.ts';
+import type { Run } from '../../domain/run/run.ts';
 import { MINUTE_MS, type DurationRange } from '../../domain/time/units.ts';
+import { formatRunHeadline } from '../cards/run.ts';
 import { shortenTitle } from './problems.ts';
-import { formatDate, formatMinute, formatRoundedDuration, formatRoundedRange, isNarrow } from './rounding.ts';
+import { formatDate, formatMinuteRange, formatRoundedDuration, formatRoundedRange, isNarrow } from './rounding.ts';
 
 export function formatReportTitle(subject: ReportSubject): string {
-  const { kind, name, incident, cluster } = subject;
+  const { kind, name, incident, run } = subject;
   switch (kind) {
     case 'incident':
       return incident === null ? `Report for incident ${name}` : formatIncidentTitle(subject, incident);
     case 'run':
-      return `Report for run ${name}${cluster === null ? '' : ` on ${cluster}`}`;
+      return run === null ? `Report for run ${name}` : `${run.cluster}: ${toVisibleLine(formatRunHeadline(run))}`;
     case 'cluster':
       return `Report for cluster ${name}`;
     case 'everything':
@@ -29,7 +31,8 @@ export function formatReportTitle(subject: ReportSubject): string {
 
 function formatIncidentTitle(subject: ReportSubject, incident: Incident): string {
   const { title } = incident;
-  const shown = hasUserTitle(incident) ? toVisibleLine(title) : shortenTitle(title);
+  if (hasUserTitle(incident)) return `${incident.cluster}: ${toVisibleLine(title)}`;
+  const shown = shortenTitle(title);
   return `${incident.cluster}: ${shown} (${formatLength(subject, incident, shown)})`;
 }
 
@@ -72,14 +75,20 @@ function measureProblem(subject: ReportSubject, rows: readonly ProblemRow[]): Du
 }
 
 /** Returns a line such as `23 Nov 2026, 04:07 to 05:14 UTC · Severity: critical · Incident i4k2x9a`. */
-export function formatDateline(subject: ReportSubject, incident: Incident): string {
+export function formatIncidentDateline(subject: ReportSubject, incident: Incident): string {
   const { id, severity, resolved } = incident;
-  const start = findStart(subject, incident);
-  const from = formatMinute(start, start);
-  const times =
-    resolved === null ? `since ${from}` : [...new Set([from, formatMinute(resolved.at, start)])].join(' to ');
   const payloads = subject.entries.flatMap(({ entry }) => entry.says ?? []);
   const first = payloads.find((payload) => payload.code === 'incident-opened')?.severity ?? severity;
   const change = first === severity ? '' : ` (at first ${first})`;
-  return `${formatDate(start)}, ${times} UTC · Severity: ${severity}${change} · Incident ${id}`;
+  const period = formatPeriod(findStart(subject, incident), resolved?.at ?? null);
+  return `${period} · Severity: ${severity}${change} · Incident ${id}`;
+}
+
+export function formatRunDateline({ id, createdAt, startedAt, endedAt }: Run): string {
+  const period = startedAt === null ? `Requested on ${formatDate(createdAt)}` : formatPeriod(startedAt, endedAt);
+  return `${period} · Run ${id}`;
+}
+
+function formatPeriod(from: number, to: number | null): string {
+  return `${formatDate(from)}, ${formatMinuteRange(from, to, from)} UTC`;
 }

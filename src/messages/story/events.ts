@@ -80,8 +80,12 @@ function groupEntries(ordered: readonly OrderedEntry[]): readonly Group[] {
   return groups;
 }
 
-/** Returns one line per event. A finding that monitoring announced is shown as that alert. */
-export function listStoryEvents(entries: readonly TimelineEntry[], runs: readonly Run[]): readonly StoryEvent[] {
+/** Returns one line per event. A finding that monitoring announced is shown as that alert. Only a list numbers the notes. */
+export function listStoryEvents(
+  entries: readonly TimelineEntry[],
+  runs: readonly Run[],
+  form: 'list' | 'report' = 'list',
+): readonly StoryEvent[] {
   const runsById = new Map(runs.map((run) => [run.id, run]));
   const toSlot = (entry: TimelineEntry, offset: number): string =>
     `${toFindingKey(entry)} ${Math.floor(entry.happenedAt / ALERT_DELAY_MS) + offset}`;
@@ -99,7 +103,8 @@ export function listStoryEvents(entries: readonly TimelineEntry[], runs: readonl
       formatMemberChange(members, entry) ??
       formatEventLine(entry, entry.run === null ? undefined : runsById.get(entry.run)) + formatQuote(entry);
     const cluster = hasSeveralClusters && entry.cluster !== null ? `${entry.cluster}: ` : '';
-    return { entry, at: entry.happenedAt, line: cluster + line + formatAnnotations(entry, group[0]) };
+    const annotations = form === 'list' ? formatAnnotations(entry, group[0]) : '';
+    return { entry, at: entry.happenedAt, line: cluster + line + annotations };
   });
 }
 

@@ -4,7 +4,7 @@ import { getPackaging } from '../../domain/observation/packaging.ts';
 import type { UpdateHostsTypes } from '../../domain/plan/operations/host-updates.ts';
 import { type HostResult, type NameList, readHostResult } from '../../domain/run/host-results.ts';
 import type { StepRecord } from '../../domain/run/run.ts';
-import { joinSentences, listTruncated, plural } from '../../text/grammar.ts';
+import { joinSentences, listAll, listTruncated, plural } from '../../text/grammar.ts';
 import type { RefusalMessages } from '../../text/refusal-messages.ts';
 import type { ProcedureMessages } from '../procedure.ts';
 import { describeReboots, formatEvacuatedHosts, listExpecting } from '../shared/host-messages.ts';
@@ -133,7 +133,7 @@ function formatResult({ updates }: UpdateDetails, steps: readonly StepRecord[]):
   return [...lines, ...(hosts.every(({ pending }) => pending?.count === 0) ? ['Nothing is pending.'] : [])].join('\n');
 }
 
-const REBOOT_OUTCOMES: Readonly<Record<NonNullable<HostResult['reboot']>, string>> = {
+export const REBOOT_OUTCOMES: Readonly<Record<NonNullable<HostResult['reboot']>, string>> = {
   done: 'rebooted',
   'not-due': 'no reboot was due',
   'not-decidable': 'not rebooted, because Lockstep cannot tell whether the running kernel is current',
@@ -170,12 +170,12 @@ function listNamed(
     list.security === undefined ? formatNames(list) : `${formatNames(list)} (${list.security} security)`,
   );
   if (groups.length <= MAX_VARIANTS) return groups.map(({ members, text }) => format(listTruncated(members), text));
-  return [format(listTruncated(memberNames(named).toSorted()), "each host's list in this run's JSON output")];
+  return [format(listTruncated(memberNames(named).toSorted()), "each host's list in the report")];
 }
 
 const MAX_NAMES = 3;
 
-function formatNames({ count, names }: NameList): string {
-  const shown = names.slice(0, count > MAX_NAMES ? MAX_NAMES - 1 : count);
-  return listTruncated(count > shown.length ? [...shown, `${count - shown.length} more`] : shown);
+export function formatNames({ count, names }: NameList, limit: number = MAX_NAMES): string {
+  const shown = names.slice(0, count > limit ? limit - 1 : count);
+  return listAll(count > shown.length ? [...shown, `${count - shown.length} more`] : shown);
 }

@@ -1,6 +1,6 @@
 /**
  * Renders a timeline as an SVG chart with one swimlane per member. Rows for the incident, each problem, other findings,
- * runs, approvals, notes and outages are above the lanes; the UTC time axis and the legend are below. The SVG has no scripts or external
+ * runs, approvals, notes and outages are above the lanes; the instances, the UTC time axis and the legend are below. The SVG has no scripts or external
  * resources. As a file of its own, it includes every entry with its text as a tooltip.
  */
 import {
@@ -35,8 +35,14 @@ import { renderGradientDefinitions, renderLaneBars } from './lane-bars.ts';
 import { renderLegend } from './legend.ts';
 import { renderRasterMarks, renderMark, getSymbol, type ChartRow } from './marks.ts';
 import { buildStyleSheet, type Theme } from './palette.ts';
-import { buildProblemLanes, PROBLEM_LANE_HEIGHT, renderProblemLane, type ProblemLane } from './problem-lanes.ts';
 import { renderMilestoneLabels, renderRunBars } from './runs-row.ts';
+import {
+  buildInstanceLanes,
+  buildProblemLanes,
+  renderTitledLane,
+  TITLED_LANE_HEIGHT,
+  type TitledLane,
+} from './titled-lanes.ts';
 
 /** The maximum number of swimlanes. A chart with more members would be unreadable. */
 const MAX_LANES = 64;
@@ -67,7 +73,8 @@ export function renderSvgReport(subject: ReportSubject, theme: Theme = 'auto', d
   const width = detail === 'phone' ? PHONE_WIDTH : WIDTH;
   const frame = buildFrame(shown, Math.max(0, ...names.map((name) => name.length)), width);
   const problems = buildProblemLanes(subject);
-  const rows = renderRows(subject, lanes, problems.lanes, frame, detail);
+  const instances = buildInstanceLanes(subject);
+  const rows = renderRows(subject, lanes, { problems: problems.lanes, instances: instances.lanes }, frame, detail);
   const left = all.length - lanes.length;
   const key = renderLegend({
     lanes,
@@ -77,7 +84,7 @@ export function renderSvgReport(subject: ReportSubject, theme: Theme = 'auto', d
   });
   const height = key.bottom + 14;
   const above = detail === 'embedded' ? TITLE_HEIGHT : 0;
-  const more = `${formatOlderEntriesNotice(subject, plotRange)}${left > 0 ? CHART_MESSAGES.notDrawn(left) : ''}${CHART_MESSAGES.moreProblems(problems.omitted)}`;
+  const more = `${formatOlderEntriesNotice(subject, plotRange)}${left > 0 ? CHART_MESSAGES.notDrawn(left) : ''}${CHART_MESSAGES.moreProblems(problems.omitted)}${CHART_MESSAGES.moreInstances(instances.omitted)}`;
   const period = detail === 'embedded' ? '' : `${formatReportRange(subject)} `;
   const body = [...renderGrid(frame, rows), ...rows.parts, key.text, '</svg>\n'];
   if (detail === 'phone') {
@@ -119,7 +126,7 @@ interface Rows {
 function renderRows(
   subject: ReportSubject,
   lanes: readonly Swimlane[],
-  problems: readonly ProblemLane[],
+  titled: Readonly<Record<'problems' | 'instances', readonly TitledLane[]>>,
   frame: Frame,
   detail: Detail,
 ): Rows {
@@ -138,12 +145,15 @@ function renderRows(
     return row === 'log' && detail !== 'whole' ? [] : { entry, shape, key: keyOf(entry, row) };
   });
   const used = new Set(drawn.map(({ key }) => key));
-  for (const [row, { label, height }] of Object.entries(ROWS)) {
-    for (const [index, lane] of row === 'finding' ? problems.entries() : []) {
-      if (index === 0) parts.push(renderRowLabel(frame, 'problems', y + PROBLEM_LANE_HEIGHT / 2, 'lt-faint'));
-      parts.push(renderProblemLane(lane, subject, frame, y));
-      y += PROBLEM_LANE_HEIGHT;
+  const addTitledLanes = (label: keyof typeof titled): void => {
+    for (const [index, lane] of titled[label].entries()) {
+      if (index === 0) parts.push(renderRowLabel(frame, label, y + TITLED_LANE_HEIGHT / 2, 'lt-faint'));
+      parts.push(renderTitledLane(lane, frame, y));
+      y += TITLED_LANE_HEIGHT;
     }
+  };
+  for (const [row, { label, height }] of Object.entries(ROWS)) {
+    if (row === 'finding') addTitledLanes('problems');
     if (!used.has(row) && (row !== 'run' || subject.runs.length === 0)) continue;
     middle.set(row, { y: y + height / 2, height });
     parts.push(renderRowLabel(frame, label, y + height / 2, 'lt-faint'));
@@ -168,6 +178,7 @@ function renderRows(
     y += laneHeight + gap;
   }
   const shades = outages.map(({ from, to }) => renderShade(frame.x(from), frame.x(to), lanesTop - 4, y - gap + 4));
+  addTitledLanes('instances');
   const placed = drawn.map(({ entry, shape, key }) => {
     const place = middle.get(key) ?? { y: TOP, height: 20 };
     return { entry, shape, place: { x: frame.x(entry.happenedAt), ...place, isLane: laneKey.has(key) } };

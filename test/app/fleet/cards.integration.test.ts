@@ -131,8 +131,7 @@ test('the incident of a host that does not return from its reboot leads to the p
   await team.type('Ada', 'resume retry');
   await team.watch(10);
   const report = await team.readReport((await team.listIncidents())[0]);
-  expect(report).toMatch(/Ada began to reboot m2\.[^]*## Fix[^]*The run to reboot m2 was completed/);
-  expect(report).not.toContain('fixed nothing');
+  expect(report).toMatch(/db2 and web2 were down for .*## Events.*Ada (?:rebooted|asked to reboot) m2.*Rebooted m2/s);
 });
 
 test.each([

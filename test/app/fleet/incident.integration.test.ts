@@ -36,7 +36,7 @@ test("names the lead, and takes an approver's note and a summary after the autom
 
   const [incident] = await team.store.listIncidents({});
   expect(await team.readReport(incident)).toMatch(
-    /## What happened.*Ben wrote: “root cause was PDU 4”.*## Fix.*m3 came back.*Ada summarized the incident at .*: “PDU replaced”/s,
+    /## Summary\n\nPDU replaced\n.*## Events.*m3 is down.*Ben: root cause was PDU 4/s,
   );
 });
 

@@ -1,12 +1,16 @@
-/** The summary of a report gives a reader who was not there the facts that change its meaning. */
+/** A report gives a reader who was not there the facts that change its meaning. */
 import { expect, test } from 'vitest';
+import { findScenario } from '../../../src/simulator/scenarios.ts';
 import { injectFault, repairHost } from '../../tools/explorer/hosts.ts';
+import { listChartErrors } from '../../tools/partitions/chart-rules.ts';
 import { listSummaryErrors, readSummary } from '../../tools/partitions/summary-rules.ts';
 import { startTeam } from './team.ts';
 
 async function readLastSummary(team): Promise<string> {
-  const report = await team.readReport((await team.listIncidents()).at(-1));
+  const incident = (await team.listIncidents()).at(-1);
+  const report = await team.readReport(incident);
   expect(listSummaryErrors(report)).toEqual([]);
+  expect(listChartErrors(report, await team.readReport(incident, 'svg'))).toEqual([]);
   return readSummary(report);
 }
 
@@ -34,7 +38,7 @@ test('an evacuation before the outage is told with its reason, and so is the res
   );
   await playFault(team, 'm2', 'hang');
   expect(await readLastSummary(team)).toMatch(
-    /Ada evacuated m2: “replace a DIMM”\.\n.*LXD is hung on m2.*Still open when the incident was resolved: m2 is evacuated/s,
+    /## Events.*Ada evacuated m2: “replace a DIMM”.*LXD is hung on m2.*## Still open.*m2 is evacuated/s,
   );
 });
 
@@ -45,18 +49,38 @@ test('an evacuation of another member, or one that a restore has ended, is left 
   expect(await readLastSummary(team)).not.toContain('Ada evacuated');
   await runWithApproval(team, 'restore prod m2 --move-instances', 'approve --confirm-stop 2');
   await playFault(team, 'm2', 'power loss');
-  expect(await readLastSummary(team)).toMatch(/What happened\n\n- \S+ m2 is down\.\n\n/);
+  expect(await readLastSummary(team)).not.toContain('Ada evacuated');
 });
 
 test.for([
-  ['partition', true],
-  ['power loss', false],
-])('a host that was called down after a %s is said to have been cut off: %s', async ([fault, wasCutOff]) => {
+  [
+    'partition',
+    'is cut off from the cluster',
+    'could not be reached over the network, but did not restart',
+    'None observed',
+  ],
+  ['power loss', 'is down', 'went down and later restarted', 'Unsaved writes may have been lost with the host'],
+])('a host that was called down after a %s is described by the final evidence', async ([fault, title, cause, risk]) => {
   const team = await startTeam('prod');
   await playFault(team, 'm2', fault);
   const summary = await readLastSummary(team);
-  expect(summary).toMatch(/^# prod: m2 is down \(lasted about/);
-  expect(summary.includes('m2 did not restart')).toBe(wasCutOff);
+  expect((await team.listIncidents())[0].title).toBe(`m2 ${title}`);
+  expect(summary).toContain(`# prod: m2 ${title} (lasted about 10 min)`);
+  expect(summary).toContain(`## Cause\n\nm2 ${cause}.`);
+  expect(summary).toMatch(new RegExp(`^\\| db2, web2 \\| .* \\| about 10 min \\| ${risk} \\|$`, 'm'));
+  expect(summary.includes('m2 is down')).toBe(title === 'is down');
+});
+
+test('a downgrade that is repaired within a minute has one cause, and the run has the credit', async () => {
+  const team = await startTeam({ name: 'prod', builds: { pair: 'plain', from: 'higher' } });
+  findScenario('downgraded-all').play(team.sites.prod);
+  await runWithApproval(team, 'recover prod');
+  const summary = await readLastSummary(team);
+  expect(summary).toMatch(
+    /## Summary\n\nThe cluster could not be managed.*, and the instances kept running\. Ada recovered/,
+  );
+  expect(summary).toMatch(/## Cause\n\nm1, m2 and m3 were downgraded from .* so the daemons refused to start\.\n/);
+  expect(summary).toContain('| Version skew after a downgrade (ended by recovering the cluster) |');
 });
 
 test('a raw error stays in the folded part', async () => {
@@ -64,7 +88,7 @@ test('a raw error stays in the folded part', async () => {
   const { prod } = team.sites;
   injectFault(prod, prod.member('m3'), 'damaged log');
   await team.watch(5);
-  expect(await readLastSummary(team)).toContain('LXD cannot open its database files on m3.\n');
+  expect(await readLastSummary(team)).toMatch(/^(?!.*short read).*\| LXD cannot open its database files on m3 \|/s);
   expect(await team.readReport((await team.listIncidents())[0])).toContain('short read');
 });
 
@@ -76,7 +100,7 @@ test('a full database disk is not reported as harmless', async () => {
   expect(await readLastSummary(team)).toContain('Requests that write to the database may have hung or failed on m2.');
 });
 
-test('a problem that gives way to another one is not told as a fix, and the lengths cover both', async () => {
+test('a problem that gives way to another one has a length that covers both, and the instances are named', async () => {
   const team = await startTeam('prod');
   const pools = team.sites.prod.recordedPools;
   for (const [state, minutes] of [
@@ -90,5 +114,7 @@ test('a problem that gives way to another one is not told as a fix, and the leng
   }
   const summary = await readLastSummary(team);
   expect(summary).toMatch(/\(incident lasted about 18 min\).*could not write for between 16 min and 19 min/s);
-  expect(summary.match(/ended at/g)).toHaveLength(1);
+  expect(summary).toMatch(
+    /\| Instances on the affected storage \(db2 and web2\) \| Could not write \| .* \| Writes may have been lost/,
+  );
 });

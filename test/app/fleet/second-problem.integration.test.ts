@@ -13,7 +13,7 @@ async function runWithApproval(team, line: string, minutes = 4): Promise<void> {
 }
 
 const readRows = (report: string, title: string): readonly string[] =>
-  report.split(`**${title}**\n\n`)[1].split('\n\n')[0].split('\n').slice(2);
+  report.split(`## ${title}\n\n`)[1].split('\n\n')[0].split('\n').slice(2);
 
 test('a repair of one member leaves the incident of a dead host red, and the report tells both', async () => {
   const team = await startTeam('prod');
@@ -44,14 +44,13 @@ test('a repair of one member leaves the incident of a dead host red, and the rep
     expect.stringMatching(/^\| m2 is down \|.*about 1 h 59 min \| Went away/),
     expect.stringMatching(/m1.*\| Starting LXD/),
   ]);
-  expect(readRows(report, 'Instances')[0]).toMatch(/^\| db2, web2 \| Were down \| 1 h 58 min to 1 h 59 min/);
+  expect(readRows(report, 'Instance downtime')[0]).toMatch(/^\| db2, web2 \| Were down \| 1 h 58 min to 1 h 59 min/);
   expect(report).toMatch(/At least one member was .* for 1 h 58 min to 2 h/);
   expect(report).toContain('db2 and web2 were down for about 1 h 59 min. The cluster API was down for about 4 min.');
   expect(report).toContain('web3 kept running but could not be managed for about 4 min.');
-  expect(report).toContain('LXD has failed on m1. The cluster lost its quorum.');
-  expect(report).toMatch(
-    /- Ada started LXD on m1 at 04:30, with Ben's approval\. That fixed .*\n- m2 came back at 06:06/,
-  );
+  expect(report).toMatch(/\| \S+ to 04:30 \| LXD has failed on m1 \(ended by starting LXD on m1\) \|/);
+  expect(report).toMatch(/\| \S+ to 04:30 \| The cluster has no quorum \|/);
+  expect(report).toMatch(/\| \S+ to 06:06 \| m2 is down \|/);
 });
 
 test('the instances of a host that was only cut off were not down', async () => {
@@ -74,7 +73,7 @@ test('an unrelated run neither mitigates an incident nor gets credit for it', as
   expect(await team.listIncidents()).toMatchObject([{ state: 'open' }]);
   repairHost(prod, prod.member('m5'));
   await team.watch(5);
-  expect(await team.readReport((await team.listIncidents())[0])).toMatch(/Ada restarted LXD on m2 .*fixed nothing/);
+  expect(await team.readReport((await team.listIncidents())[0])).toMatch(/## Summary\n\n[^\n]* instances were down\.\n.*\| m5 is down \|.*\| Restarted LXD on m2 \(took \d+ s\) \|/s);
 });
 
 test("a user's incident about something else is left to users", async () => {
@@ -122,7 +121,7 @@ test("a person's title replaces that of the worst problem, also after the resolu
   expect(await team.type('Dan', 'incident title mine')).toMatchObject([saying(/operator/)]);
   await team.type('Ada', 'incident title prod "PDU 4 failed in rack B"');
   expect(await team.readReport((await team.listIncidents())[0])).toMatch(
-    /^# .*: PDU 4 failed in rack B \(incident lasted/,
+    /^# .*: PDU 4 failed in rack B\n/,
   );
 });
 
@@ -180,7 +179,7 @@ test.for([
   }
   await team.watch(5);
   const report = await team.readReport((await team.listIncidents())[0]);
-  expect(readRows(report, 'Instances')).toContainEqual(expect.stringMatching(row));
+  expect(readRows(report, 'Instance downtime')).toContainEqual(expect.stringMatching(row));
 });
 
 test('a run gets credit for its own member only', async () => {

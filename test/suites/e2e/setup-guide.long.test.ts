@@ -131,7 +131,7 @@ test.each(CASES)('the trial leads from an alert to its report in %s, with %s', a
   const report = findReport();
   expect(report).toMatchObject(platform === 'slack' ? { thread: alert.ts } : { channel: alert.thread });
   expect(report.files).toMatchObject([{ name: expect.stringMatching(/\.html$/) }]);
-  expect(Buffer.from(report.files[0].bytes).toString()).toMatch(/Impact.*What happened.*Fix/s);
+  expect(Buffer.from(report.files[0].bytes).toString()).toMatch(/Summary.*Cause.*Impact.*Events/s);
   // Discord attaches the file to the message about the resolution. In Slack, it is a message of its own.
   expect(readCurrent(report)).toMatch(platform === 'slack' ? /Report for incident i\w{6}/ : /resolved/i);
   expect(listMessages().filter((one) => one.channel === channel && readCurrent(one).includes(RESOLVED))).toEqual([

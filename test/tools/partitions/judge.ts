@@ -13,8 +13,9 @@
  *   running was down, and no run is credited with what it did not fix. The summary neither repeats nor contradicts itself.
  */
 import type { RemediationStepData, StatusData } from '../../../src/json/data.ts';
+import { listChartErrors } from './chart-rules.ts';
 import { listReportErrors } from './report-rules.ts';
-import { readSummary } from './summary-rules.ts';
+import { hasTables, readSummary } from './summary-rules.ts';
 import { assignMembers, type Cut, type Fault, formatFault, listCutLinks, type Story } from './story.ts';
 import { PROBE_INTERVAL_S, type Testbed } from './testbed.ts';
 
@@ -400,9 +401,24 @@ class Trial {
   async #checkReports(survivors: string, repairAt: number): Promise<void> {
     const { incidents } = await this.#ask('incident list', 'incidents');
     const reports: string[] = [];
-    for (const { incident } of incidents) reports.push(await this.#bed.readReport(incident));
+    for (const { incident } of incidents) {
+      const report = await this.#bed.readReport(incident, 'md');
+      const errors = hasTables(report) ? listChartErrors(report, await this.#bed.readReport(incident, 'svg')) : [];
+      for (const error of errors) this.#demand(false, 'untrue report', error);
+      reports.push(report);
+    }
     for (const report of reports)
-      this.#log([readSummary(report), ...report.match(/^\| (?!\d).*/gm)].join('\n').replaceAll(/\n+/g, '\n          '));
+      this.#log(
+        [
+          readSummary(report),
+          ...report
+            .split('<details>')
+            .at(-1)
+            .match(/^\| (?!\d).*/gm),
+        ]
+          .join('\n')
+          .replaceAll(/\n+/g, '\n          '),
+      );
     if (reports.length > 0) this.#reached.add('report');
     const faults = [...this.#faults];
     const deaths = faults.filter(([{ kind }]) => kind === 'dead').map(([, at]) => at);

@@ -237,8 +237,8 @@ async function startLockstep(lab: Lab, cli: string): Promise<Pick<LabTestbed, 'a
         child.kill('SIGKILL');
       }
     },
-    async readReport(incident) {
-      const args = [cli, 'timeline', incident, '--format', 'md', '--config', 'clusters.yaml', '--data', 'data'];
+    async readReport(incident, format) {
+      const args = [cli, 'timeline', incident, '--format', format, '--config', 'clusters.yaml', '--data', 'data'];
       return (await promisify(execFile)(process.execPath, args, { cwd: directory })).stdout;
     },
     async close() {

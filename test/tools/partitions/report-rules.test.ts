@@ -1,5 +1,6 @@
 /** The rules for reports find a summary that is wrong, although the folded part is right. */
 import { expect, test } from 'vitest';
+import { listChartErrors } from './chart-rules.ts';
 import { listReportErrors } from './report-rules.ts';
 
 const REPORT = `# prod: m2 is down (about 4 min)
@@ -10,13 +11,23 @@ const REPORT = `# prod: m2 is down (about 4 min)
 
 db2 was down for about 4 min. m2 was unreachable for about 4 min. Monitoring saw no outage of the cluster API.
 
-## What happened
+## Instances
 
-- **04:07** m2 is down.
+| Instances | Effect | For how long | Risk to their data |
+|---|---|---|---|
+| db2 | Was down | about 4 min | Unknown |
 
-## Fix
+## Events
 
-- m2 came back at 04:11.
+| Time | Event |
+|---|---|
+| 04:07 to 04:11 | m2 is down |
+
+## Still open
+
+| What | State |
+|---|---|
+| m3 is evacuated | Still open when the incident was resolved |
 
 <details>
 
@@ -50,15 +61,30 @@ test.for([
   ['Monitoring saw no outage of the cluster API', 'The cluster API was down for at least 2 min', /^m1 took no write/],
   ['was down for about 4 min', 'was down for about 3 min', /^db2 was down/],
   ['was down for about 4 min', 'kept running but could not be managed', /^db2 was down/],
-  ['m2 is down.', 'm2 is down.\n- **04:09** m2 is down.', /said twice/],
-  ['at 04:11.', 'at 04:11.\n- The problem is not fixed yet.', /contradicts/],
-  ['cluster API.', 'cluster API. m2 had not been seen back in service when the incident was resolved.', /contradicts/],
-  [
-    'm2 came back at 04:11.',
-    'That fixed the problem. The problem was accepted at 04:11, and not fixed.',
-    /contradicts/,
-  ],
-  ['## Fix', '## Repair', /lacks a section/],
+  ['| about 4 min |', '| about 6 min |', /^db2 was down/],
+  ['| Was down | about', '| Kept running but could not be managed | about', /^db2 was down/],
+  ['cluster API.', 'cluster API. db2 was down for about 4 min.', /said twice/],
+  ['Still open when the incident was resolved', 'Not fixed yet', /contradicts/],
+  ['| 04:07 to 04:11 |', '| since 04:07 |', /contradicts/],
+  ['## Still open', '## Left', /lacks a section/],
 ] as const)('"%s" must not become "%s"', ([right, wrong, error]) => {
   expect(listReportErrors([REPORT.replace(right, wrong)], MEASURED)).toContainEqual(expect.stringMatching(error));
+});
+
+/** A minute is 100 pixels wide. */
+function drawChart(title: string, widthPx: number): string {
+  const ticks = ['04:07', '04:08'].map(
+    (time, at) => `<path class="lt-s-grid"/><text x="${at * 100}" y="1">${time}</text>`,
+  );
+  const bar = `<g class="lt-bad"><g opacity="0.4"></g><rect x="0" y="1" width="${widthPx}"/></g>`;
+  return `${ticks.join('')}<g><title>${title}</title>${bar}</g>`;
+}
+
+test.for([
+  ['db2 was down', 400, []],
+  ['db2 was down', 300, [expect.stringMatching(/^the chart has 180 to 180 s/)]],
+  ['db2 was down', 500, [expect.stringMatching(/^the chart has 300 to 300 s/)]],
+  ['db2 kept running but could not be managed', 400, ['the chart lacks "db2: Was down"']],
+] as const)('a chart with "%s" over %i pixels has the errors %j', ([title, widthPx, errors]) => {
+  expect(listChartErrors(REPORT, drawChart(title, widthPx))).toEqual(errors);
 });

@@ -1,5 +1,5 @@
 /** Holds the Markdown reports of incidents to what was measured on the members. Times are in seconds. */
-import { listSummaryErrors, readImpact } from './summary-rules.ts';
+import { hasTables, listSummaryErrors, readImpact, readTable } from './summary-rules.ts';
 
 export interface Measured {
   /** For each member, the times in which it took no write. */
@@ -58,7 +58,7 @@ function checkSummaries(reports: readonly string[], measured: Measured): readonl
     }),
     ...reports.flatMap((report) => checkApi(report, measured)),
     ...reports.flatMap((report) => checkSummaryInstances(report, measured)),
-    ...reports.flatMap(listSummaryErrors),
+    ...reports.filter(hasTables).flatMap(listSummaryErrors),
   ];
 }
 
@@ -103,7 +103,10 @@ function checkApi(report: string, measured: Measured): readonly string[] {
 
 function checkSummaryInstances(report: string, measured: Measured): readonly string[] {
   const rows = readTable(report, '| Instance |');
-  return readImpact(report)
+  const tabled = readTable(report, '| Instances |').map(
+    ([names, effect, length]) => `${names} ${effect.toLowerCase()} for ${length}.`,
+  );
+  return [...readImpact(report), ...tabled]
     .filter((sentence) => /^(?!The cluster API).* (?:(?:was|were) down for|kept running)/.test(sentence))
     .flatMap((sentence) =>
       listNames(sentence).flatMap((name) => {
@@ -162,14 +165,8 @@ function checkInstances(names: readonly string[], { text, range }: Claim, measur
   });
 }
 
-function readTable(report: string, header: string): readonly string[][] {
-  const table = report.split('\n\n').find((block) => block.startsWith(header)) ?? '';
-  const rows = table.replaceAll('\\', '').split('\n').slice(2);
-  return rows.map((row) => row.slice(2, -2).split(' | '));
-}
-
 /** Parses `20 to 40 s`, `50 s to 1 min 5 s`, `at least 1 min` and `at most 20 s`. */
-function parseRange(text: string): Range {
+export function parseRange(text: string): Range {
   const [from, to = from] = text.replace(/^(\d+) to (\d+) (\w+)$/, '$1 $3 to $2 $3').split(' to ');
   const toSeconds = (part: string): number =>
     sum([...part.matchAll(/(\d+) (ms|s|min|h)\b/g)].map(([, count, unit]) => Number(count) * UNITS_S[unit]));

@@ -95,8 +95,8 @@ function startSimulatedTestbed(simulation: Simulation): Testbed & { close(): Pro
       const answers = (await service.type(person, line)).map(({ data }) => data);
       return answers.findLast((data) => [kind, 'refusal', 'problem'].includes(data?.kind));
     },
-    async readReport(incident) {
-      const answers = await service.type('alice', `timeline ${incident} --format md`);
+    async readReport(incident, format) {
+      const answers = await service.type('alice', `timeline ${incident} --format ${format}`);
       return Buffer.from(answers.flatMap(({ files = [] }) => files)[0].bytes).toString();
     },
     close: () => service.close(),

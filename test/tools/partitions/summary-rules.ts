@@ -1,4 +1,4 @@
-/** Holds the summary of a Markdown report to itself: it says no sentence twice, and agrees on what is over. */
+/** Holds the unfolded part of a Markdown report to itself: it says nothing twice, and agrees on what is over. */
 
 /** Returns what precedes the folded part. */
 export function readSummary(report: string): string {
@@ -6,49 +6,53 @@ export function readSummary(report: string): string {
 }
 
 export function readImpact(report: string): readonly string[] {
-  return listSentences(/^## Impact\n\n(.*)/m.exec(readSummary(report))?.[1] ?? '');
+  const impact = /^## Impact\n\n(.*)/m.exec(readSummary(report))?.[1] ?? '';
+  return impact.replaceAll('\\', '').split(/(?<=\.) /);
 }
 
-/** What people have written is replaced by its position, because it can say anything. */
-function listSentences(markdown: string): readonly string[] {
-  return markdown
-    .replaceAll('\\', '')
-    .replaceAll(/“.*?”/g, (_, position) => `“${position}”`)
-    .split(/\n+|(?<=[.”]) /)
-    .map((sentence) => sentence.replace(/^- (?:\*\*.*?\*\* )?/, ''))
-    .filter((sentence) => sentence !== '');
+export function readTable(report: string, header: string): readonly string[][] {
+  const table = report.split('\n\n').find((block) => block.startsWith(header)) ?? '';
+  const rows = table.replaceAll('\\', '').trimEnd().split('\n').slice(2);
+  return rows.map((row) => row.slice(2, -2).split(' | '));
 }
 
-const STILL_OPEN = / so far\)$|\(incident open for| yet\.$|is still open\.$|at the last probe\.$/;
-const RESOLVED = /resolved the incident at|when the incident was resolved|\(incident lasted/;
-const ENDED = /^That fixed (.*)\.$|^(.*) ended at /;
-const NOT_ENDED = /^(.*) (?:(?:is|are) not fixed yet|(?:was|were) (?:still open when|accepted at))/;
+/** Lockstep 0.7.0 and earlier have prose instead of these tables. */
+export function hasTables(report: string): boolean {
+  return !report.includes('\n## Fix\n') && !report.startsWith('# Post-incident report');
+}
+
+const STILL_OPEN = / so far\)$|\(incident open for|^Not (?:resolved|fixed) yet$/;
+const RESOLVED = /when the incident was resolved|\(incident lasted/;
 
 export function listSummaryErrors(report: string): readonly string[] {
-  const sentences = listSentences(readSummary(report));
-  if (!['## Impact', '## What happened', '## Fix'].every((heading) => sentences.includes(heading)))
+  const summary = readSummary(report);
+  if (!['## Impact', '## Still open'].every((heading) => summary.includes(`\n${heading}\n`)))
     return ['the summary lacks a section'];
-  const isResolved = !sentences[1].includes(', since ');
+  const [title, , dateline] = summary.replaceAll('\\', '').split('\n');
+  const isResolved = !dateline.includes(', since ');
+  const [events, open] = [readTable(summary, '| Time | Event |'), readTable(summary, '| What | State |')];
+  const lists = [readImpact(report), open.map((row) => row.join(': '))];
   return [
-    ...sentences.filter((text, index) => sentences.indexOf(text) < index).map((text) => `"${text}" is said twice`),
-    ...sentences
+    ...lists
+      .flatMap((list) => list.filter((text, at) => list.indexOf(text) < at))
+      .map((text) => `"${text}" is said twice`),
+    ...[title, ...open.map(([, state]) => state)]
       .filter((text) => (isResolved ? STILL_OPEN : RESOLVED).test(text))
-      .map((text) => `"${text}" contradicts "${sentences[1]}"`),
-    ...listContradictions(sentences),
+      .map((text) => `"${text}" contradicts "${dateline}"`),
+    ...listContradictions(events, open),
   ];
 }
 
-function listContradictions(sentences: readonly string[]): readonly string[] {
-  const read = (pattern: RegExp, text: string) => pattern.exec(text)?.slice(1).find(Boolean)?.toLowerCase();
-  const readMembers = (pattern: RegExp, text: string) => read(pattern, text)?.split(/, | and /) ?? [];
-  const isAll = (problems: string) => /^the problems?$/.test(problems);
-  const contradicts = (over: string, open: string): boolean => {
-    const [ended, notEnded] = [read(ENDED, over), read(NOT_ENDED, open)];
-    const missing = readMembers(/^(.*) ha(?:s|ve|d) not been seen back/, open);
-    if (ended !== undefined && notEnded !== undefined) return ended === notEnded || isAll(ended) || isAll(notEnded);
-    return readMembers(/^(.*) came back at/, over).some((member) => missing.includes(member));
-  };
-  return sentences.flatMap((over) =>
-    sentences.filter((open) => contradicts(over, open)).map((open) => `"${over}" contradicts "${open}"`),
-  );
+/** A problem is listed as unfixed exactly if its event has no end. */
+function listContradictions(events: readonly string[][], open: readonly string[][]): readonly string[] {
+  const unfixed = open.filter(([what]) => what !== 'The incident').map(([what]) => what);
+  const unended = events.filter(([time]) => time.startsWith('since ')).map(([, text]) => text);
+  const isListed = (title: string): boolean => events.some(([, text]) => text.startsWith(title));
+  return [
+    ...unended.filter((text) => !unfixed.some((title) => text.startsWith(title))),
+    ...open
+      .filter(([what, state]) => state === 'Not fixed yet' && isListed(what))
+      .map(([what]) => what)
+      .filter((title) => !unended.some((text) => text.startsWith(title))),
+  ].map((text) => `the events' end of "${text}" contradicts what is still open`);
 }

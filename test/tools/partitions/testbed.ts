@@ -36,5 +36,5 @@ export interface Testbed {
   /** Types a command, and returns the first answer of this kind, or the refusal or error. */
   ask(person: string, line: string, kind: JsonOutput['kind']): Promise<JsonOutput>;
   /** Returns the incident's report as Markdown. */
-  readReport(incident: string): Promise<string>;
+  readReport(incident: string, format: 'md' | 'svg'): Promise<string>;
 }

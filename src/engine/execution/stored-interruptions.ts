@@ -1,0 +1,51 @@
+/** Stores which instances a run has interrupted, for its report. */
+import * as z from 'zod';
+import { IMPACT_GROUPS } from '../../domain/cluster/impact.ts';
+import { parseJson } from '../../domain/common/json.ts';
+import type { ClusterObservation } from '../../domain/observation/observation.ts';
+import { advanceInterruptions, type Interruptions, movesInstances } from '../../domain/run/interruptions.ts';
+import type { Run } from '../../domain/run/run.ts';
+import { META_KEYS } from '../../ports/meta-keys.ts';
+import type { Store } from '../../ports/store.ts';
+import { loadRunStart } from '../admission/start-record.ts';
+
+const CONDITION = z.enum(IMPACT_GROUPS);
+const START = { member: z.string(), after: z.number().nullable(), from: z.number() };
+const SPAN = z.object({ ...START, until: z.number(), to: z.number() });
+
+export const STORED_INSTANCE = z.object({
+  name: z.string(),
+  current: z.object({ ...START, condition: CONDITION }).nullable(),
+  totals: z.array(
+    z.object({
+      condition: CONDITION,
+      least: z.number(),
+      most: z.number().nullable(),
+      spans: z.array(SPAN).default([]),
+    }),
+  ),
+});
+
+const INTERRUPTIONS = z.object({
+  probedAt: z.number(),
+  running: z.array(z.object({ name: z.string(), member: z.string(), pid: z.number() })),
+  instances: z.array(STORED_INSTANCE),
+});
+
+/** Lockstep 0.7.0 and earlier stored none. */
+export async function findInterruptions(store: Store, { id }: Run): Promise<Interruptions | undefined> {
+  return INTERRUPTIONS.safeParse(parseJson(await store.getMeta(META_KEYS.runInterruptions(id)))).data;
+}
+
+export async function recordInterruptions(store: Store, run: Run, observation: ClusterObservation): Promise<void> {
+  if (run.startedAt === null || !movesInstances(run.plan)) return;
+  const before = (await findInterruptions(store, run)) ?? {
+    probedAt: run.startedAt,
+    running: (await loadRunStart(store, run)).instances,
+    instances: [],
+  };
+  await store.setMeta(
+    META_KEYS.runInterruptions(run.id),
+    JSON.stringify(advanceInterruptions(before, run, observation)),
+  );
+}

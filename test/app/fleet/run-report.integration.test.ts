@@ -1,0 +1,100 @@
+/** A run's report has what the run changed and whom it interrupted, from its start. */
+import { expect, test } from 'vitest';
+import { DEFAULT_REBOOT_SETTINGS } from '../../../src/domain/observation/cluster-config.ts';
+import { findInstance, POWER_KEY } from '../../../src/simulator/model/evacuation.ts';
+import { UPDATES } from '../../../src/simulator/update-scenarios.ts';
+import { injectFault, repairHost } from '../../tools/explorer/hosts.ts';
+import { listChartErrors } from '../../tools/partitions/chart-rules.ts';
+import { readImpact, readSummary, readTable } from '../../tools/partitions/summary-rules.ts';
+import { startHosts } from './host-updates.ts';
+import { approve, findNewestRun } from './procedure-requests.ts';
+import { startTeam } from './team.ts';
+
+async function readRunReport(team): Promise<string> {
+  const run = await findNewestRun(team);
+  const report = await team.readReport(run);
+  expect(listChartErrors(report, await team.readReport(run, 'svg'))).toEqual([]);
+  return readSummary(report);
+}
+
+test('a host update has its packages, its instances and what is left, behind a button', async () => {
+  const hosts = await startHosts([...UPDATES.library, ...UPDATES.withoutReboot, ...UPDATES.leftOut]);
+  const card = await hosts.request('update-hosts prod m2 m3 --security');
+  await hosts.approve(4);
+  const report = await readRunReport(hosts.team);
+  expect(report).toMatch(/^# prod: 2 hosts updated, 2 rebooted\n/);
+  expect(readTable(report, '| Package |')).toContainEqual(['libssl3t64', '3.0.13-1', '3.0.13-2', 'yes', 'm2 and m3']);
+  expect(readTable(report, '| Instances |')).toEqual([
+    ['db2, db3, web2, web3', 'Were down', 'less than a minute', 'None observed'],
+  ]);
+  expect(readTable(report, '| What |').map(([what]) => what)).toEqual([
+    'Pending updates on m2 and m3',
+    'Changed configuration files on m2 and m3',
+  ]);
+  const answers = await hosts.team.press('Dan', card, 'Report');
+  expect(answers.map(({ file }) => file)).toContainEqual(expect.stringContaining('<h1>prod: 2 hosts updated'));
+});
+
+test('a scheduled reboot has neither an earlier outage nor an instance that was stopped before it', async () => {
+  const team = await startTeam('prod');
+  const site = team.sites.prod;
+  await team.type('Ada', 'reboot prod m2 --at "in 15m"');
+  await approve(team);
+  expect(readImpact(await team.readReport(await findNewestRun(team)))).toEqual([
+    'The run has not started, so it has changed nothing.',
+  ]);
+  injectFault(site, site.member('m3'), 'hang');
+  await team.watch(3);
+  repairHost(site, site.member('m3'));
+  Object.assign(findInstance(site.world, 'db2').instance, { pid: null, config: { [POWER_KEY]: 'STOPPED' } });
+  await team.watch(15);
+  expect(readImpact(await readRunReport(team))).toEqual([
+    'web2 was down for less than a minute.',
+    'm2 was out of service for less than a minute.',
+    'Monitoring saw no outage of the cluster API.',
+  ]);
+});
+
+test('an instance that is moved away and back has both interruptions', async () => {
+  const team = await startTeam('prod');
+  await team.type('Ada', 'reboot prod m2 --move-instances');
+  await approve(team);
+  await team.watch(4);
+  const chart = await team.readReport(await findNewestRun(team), 'svg');
+  expect(readTable(await readRunReport(team), '| Instances |').map(([names]) => names)).toEqual(['db2, web2']);
+  const [, bars] = /<title>db2[^<]* down<\/title>.*?opacity="0.4">(.*?)<\/g>/.exec(chart);
+  expect(bars.match(/<rect/g).length).toBeGreaterThanOrEqual(2);
+});
+
+test('a paused run and its incident both have the instances that it has left stopped', async () => {
+  const hosts = await startHosts(UPDATES.kernel, { reboot: { ...DEFAULT_REBOOT_SETTINGS, returnTimeoutS: 180 } });
+  const { team, site } = hosts;
+  site.member('m2').faults.failsToBoot = true;
+  await hosts.request('update-hosts prod');
+  await hosts.approve(6);
+  const report = await readRunReport(team);
+  expect(readTable(report, '| Host |')).toEqual([
+    ['m1', 'None', 'Not rebooted'],
+    ['m2', '2', 'Not confirmed'],
+    ['m3', 'None', 'Not rebooted'],
+  ]);
+  for (const each of [report, await team.readReport((await team.listIncidents())[0])]) {
+    expect(readImpact(each)[0]).toMatch(/^db2 and web2 were down for at least \d min\.$/);
+    expect(readTable(each, '| What |')).toContainEqual(['db2 and web2', 'Not seen running again']);
+  }
+});
+
+test('an upgrade has the versions, and claims no downtime that it has not measured', async () => {
+  const team = await startTeam({ name: 'prod', builds: { pair: 'plain', from: 'lower' } });
+  const site = team.sites.prod;
+  site.release(site.builds.higher.revision);
+  await team.type('Ada', 'upgrade prod');
+  await approve(team);
+  await team.watch(3);
+  const report = await readRunReport(team);
+  expect(readTable(report, '| Members |')).toEqual([['m1, m2 and m3', '5.21.2', '5.21.3']]);
+  expect(readImpact(report)).toEqual([
+    'The run interrupted no instance.',
+    'The downtime of the cluster API was not measured.',
+  ]);
+});
