@@ -1,6 +1,7 @@
 /** `incident`: opens, updates, annotates, shows and lists incidents. */
 import { requireCluster } from '../src/app/context/cluster-lookup.ts';
 import { handleIncident, INCIDENT_ACTIONS, validateIncident } from '../src/app/incident/incident-command.ts';
+import { editsReport } from '../src/app/incident/report-command.ts';
 import { argument, defineCommand, option, requiredArgument, restOfLine } from '../src/app/parser/command-definition.ts';
 import { INCIDENT_SEVERITIES } from '../src/domain/incident/incident.ts';
 
@@ -44,9 +45,12 @@ const SEVERITY_ALIASES = {
   p3: 'minor',
 };
 
+const REPORT_TEXT = { kind: 'text', placeholder: '"text"' } as const;
+const ONLY_REPORT = { with: 'act', of: ['report'], isUnknownOtherwise: true } as const;
+
 export const incident = defineCommand({
   name: 'incident',
-  summary: 'Open, update, resolve or list incidents. Approvers can acknowledge them and add notes.',
+  summary: 'Open, update, resolve or list incidents, or edit a report. Approvers can acknowledge and add notes.',
   params: {
     act: requiredArgument(
       { kind: 'enum', values: INCIDENT_ACTIONS, aliases: ACTION_ALIASES, fallback: 'show' },
@@ -57,15 +61,15 @@ export const incident = defineCommand({
       'Incident ID. Default: the incident of this thread, or the only one that matches.',
       { with: 'act', of: INCIDENT_ACTIONS.filter((action) => action !== 'open' && action !== 'list') },
     ),
-    cluster: argument({ kind: 'cluster' }, 'Cluster name (open, severity, show and list).', {
+    cluster: argument({ kind: 'cluster' }, 'Cluster name (open, severity, report, show and list).', {
       with: 'act',
-      of: ['open', 'severity', 'show', 'list'],
+      of: ['open', 'severity', 'report', 'show', 'list'],
     }),
     severity: {
       ...option(
         { kind: 'enum', values: INCIDENT_SEVERITIES, aliases: SEVERITY_ALIASES },
         'The severity to set. Default for open: major. With list, the severity to look for.',
-        { with: 'act', of: INCIDENT_ACTIONS.filter((action) => action !== 'show') },
+        { with: 'act', of: INCIDENT_ACTIONS.filter((action) => action !== 'show' && action !== 'report') },
       ),
       asArgument: { with: 'act', of: ['severity'] },
     },
@@ -82,6 +86,15 @@ export const incident = defineCommand({
         of: ['note'],
       },
     ),
+    title: option(REPORT_TEXT, 'The title of the report (report only).', ONLY_REPORT),
+    summary: option(REPORT_TEXT, 'What users noticed and what fixed it, or "none" (report only).', ONLY_REPORT),
+    cause: option(REPORT_TEXT, 'Why it happened, or "none" (report only).', ONLY_REPORT),
+    'follow-up': option(
+      { ...REPORT_TEXT, isRepeatable: true },
+      'A follow-up as "TEXT (@OWNER)", or "none". Repeat it for each. Replaces the list (report only).',
+      ONLY_REPORT,
+    ),
+    save: option({ kind: 'flag' }, 'Save the draft as it is (report only).', ONLY_REPORT),
   },
   help: { group: 'incidents', brief: 'Open, update or resolve one' },
   discordCommand: 'lxd',
@@ -92,6 +105,7 @@ export const incident = defineCommand({
     'incident severity critical "instances are affected too"',
     'incident note "the rack was moved" --ago 20m',
     'incident resolve i4k2x9a "refresh was reverted"',
+    'incident report --cause "a power strip tripped" --follow-up "Label the power strips (@Ada)"',
     'incident list',
   ],
   synonyms: [
@@ -122,8 +136,8 @@ export const incident = defineCommand({
     ['add note', 'incident note'],
   ],
   threadActions: ['ack', 'acknowledge', 'note'],
-  isReadOnly: ({ act }) => act === 'list' || act === 'show',
-  isDecision: ({ act }) => act !== 'list' && act !== 'show' && act !== 'note',
+  isReadOnly: ({ act, ...options }) => act === 'list' || act === 'show' || (act === 'report' && !editsReport(options)),
+  isDecision: ({ act }) => act !== 'list' && act !== 'show' && act !== 'note' && act !== 'report',
   validate: validateIncident,
   handle: (ctx, { cluster, ...values }) =>
     handleIncident(ctx, { ...values, cluster: cluster === null ? null : requireCluster(ctx.deps, cluster) }),

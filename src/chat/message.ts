@@ -56,6 +56,8 @@ export interface Action {
   readonly confirm: { readonly title: string; readonly text: string } | null;
   /** Extra text that the action needs. Chat platforms ask for it in a form; the console reads the rest of the line. */
   readonly ask?: InputPrompt;
+  /** Chat platforms first ask `ChatApi.loadForm` for a form to open. Without one, this is an ordinary button. */
+  readonly opensForm?: true;
   /** The equivalent typed command, without the `/lxd` prefix. */
   readonly command?: string;
 }

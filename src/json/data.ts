@@ -485,6 +485,10 @@ const incidentFields = {
   resolvedBy: text.nullable(),
   reopens: count,
   summary: text.nullable(),
+  cause: text.nullable().describe('From the report. Null until a user has saved one.'),
+  followUps: z.array(z.strictObject({ text, owner: text.nullable() })),
+  reportSavedAt: timestamp.nullable().describe('Null while the report is a draft.'),
+  reportSavedBy: text.nullable(),
   runs: z.array(runId),
 };
 const incident = z.strictObject({ kind: z.literal('incident'), ...incidentFields });

@@ -29,6 +29,8 @@ export const META_KEYS = {
   heartbeat: 'heartbeat',
   /** When the database was last restored from a backup (ms). */
   restoredAt: 'restored-at',
+  /** Only an incident that was resolved after this time (ms) gets a reminder of its report. A migration sets it. */
+  reportRemindersAfter: 'report-reminders-after',
   /** The groups of clusters that became unreachable together. */
   sharedOutages: 'shared-outages',
   /** The record of problems, and the member states of the last probe. */

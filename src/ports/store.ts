@@ -104,7 +104,8 @@ export interface OpenIncidentResult {
 }
 
 export type IncidentChangeResult =
-  | { readonly kind: 'changed'; readonly incident: Incident }
+  /** `sequence` is that of the change's timeline entry. */
+  | { readonly kind: 'changed'; readonly incident: Incident; readonly sequence: number }
   /** The incident's state does not allow the change. */
   | { readonly kind: 'refused'; readonly incident: Incident }
   /** The incident cannot be reopened, because its cluster has another open incident (`holder`). */

@@ -103,7 +103,7 @@ function serializeRun(run: Run): unknown {
 }
 
 function serializeIncident(incident: Incident): unknown {
-  const { id, cluster, title, severity, state, lead, origin, reopens, summary, runs } = incident;
+  const { id, cluster, title, severity, state, lead, origin, reopens, summary, writeUp, runs } = incident;
   return {
     id,
     cluster,
@@ -118,6 +118,9 @@ function serializeIncident(incident: Incident): unknown {
     resolved: serializeMilestone(incident.resolved),
     reopens,
     summary,
+    cause: writeUp?.cause || null,
+    followUps: writeUp?.followUps ?? [],
+    reportSaved: serializeMilestone(writeUp?.saved ?? null),
     runs,
   };
 }

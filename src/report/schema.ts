@@ -124,28 +124,35 @@ const RUN = strictObject({
   steps: list(STEP),
 });
 
-const INCIDENT = strictObject({
-  id: INCIDENT_ID,
-  cluster: TEXT,
-  title: TEXT,
-  severity: oneOf(INCIDENT_SEVERITIES),
-  state: oneOf(INCIDENT_STATES),
-  lead: withDescription(nullable(TEXT), 'The incident lead, or null if none is assigned.'),
-  origin: withDescription(
-    oneOf(INCIDENT_ORIGINS),
-    'What opened the incident: a user, a recovery request or monitoring.',
-  ),
-  opened: MILESTONE,
-  acknowledged: nullable(MILESTONE),
-  mitigated: nullable(MILESTONE),
-  resolved: nullable(MILESTONE),
-  reopens: withDescription(COUNT, 'Number of times the incident was reopened.'),
-  summary: withDescription(
-    nullable(TEXT),
-    'Resolution summary, from the user who resolved the incident or from monitoring.',
-  ),
-  runs: list(RUN_ID),
-});
+const INCIDENT = strictObject(
+  {
+    id: INCIDENT_ID,
+    cluster: TEXT,
+    title: TEXT,
+    severity: oneOf(INCIDENT_SEVERITIES),
+    state: oneOf(INCIDENT_STATES),
+    lead: withDescription(nullable(TEXT), 'The incident lead, or null if none is assigned.'),
+    origin: withDescription(
+      oneOf(INCIDENT_ORIGINS),
+      'What opened the incident: a user, a recovery request or monitoring.',
+    ),
+    opened: MILESTONE,
+    acknowledged: nullable(MILESTONE),
+    mitigated: nullable(MILESTONE),
+    resolved: nullable(MILESTONE),
+    reopens: withDescription(COUNT, 'Number of times the incident was reopened.'),
+    summary: withDescription(
+      nullable(TEXT),
+      'Resolution summary, from the user who resolved the incident or saved its report, or from monitoring.',
+    ),
+    runs: list(RUN_ID),
+  },
+  {
+    cause: withDescription(nullable(TEXT), 'The cause in the report. Null until a user has saved one.'),
+    followUps: list(strictObject({ text: TEXT, owner: nullable(TEXT) })),
+    reportSaved: withDescription(nullable(MILESTONE), 'The last save of the report. Null while it is a draft.'),
+  },
+);
 
 export const REPORT_SCHEMA: Schema = {
   $schema: 'https://json-schema.org/draft/2020-12/schema',

@@ -3,6 +3,7 @@
  * per cluster, reopens a recently resolved incident instead of creating a new one, and attaches cards to incidents. The
  * domain layer defines the valid state transitions.
  */
+import * as z from 'zod';
 import type { ClusterName, IncidentId, RunId } from '../../domain/common/ids.ts';
 import { transitionIncident } from '../../domain/incident/incident-machine.ts';
 import { matchIncident, createIncident, buildOpenedEntry, withLeadUp } from '../../domain/incident/incident.ts';
@@ -27,6 +28,7 @@ import { addEntryText } from '../../messages/entries.ts';
 import { bumpIncidentCards, insertCard, listCardsBySubject } from './cards.ts';
 import type { Connection } from './connection.ts';
 import { insertEntries, listEntries } from './timeline.ts';
+import { parseJson } from '../../domain/common/json.ts';
 
 interface IncidentRow {
   readonly id: IncidentId;
@@ -50,7 +52,15 @@ interface IncidentRow {
   readonly reopens: number;
   readonly summary: string | null;
   readonly is_retitled: number;
+  /** JSON. Undefined in an older database, which a read-only connection does not migrate. */
+  readonly write_up: string | null | undefined;
 }
+
+const WRITE_UP = z.object({
+  cause: z.string(),
+  followUps: z.array(z.object({ text: z.string(), owner: z.string().nullable() })),
+  saved: z.object({ at: z.number(), by: z.string() }).nullable(),
+});
 
 export function findIncidentRow(connection: Connection, id: IncidentId): Incident | null {
   return selectIncidents(connection, 'WHERE id = ?', id)[0] ?? null;
@@ -129,7 +139,7 @@ export function storeIncidentChange(
   const { incident, entry } = changed.value;
   connection.run(
     `UPDATE incident SET title = ?, severity = ?, state = ?, lead = ?, acknowledged_at = ?, acknowledged_by = ?, mitigated_at = ?, mitigated_by = ?,
-      resolved_at = ?, resolved_by = ?, reopens = ?, summary = ?, is_retitled = ? WHERE id = ?`,
+      resolved_at = ?, resolved_by = ?, reopens = ?, summary = ?, is_retitled = ?, write_up = ? WHERE id = ?`,
     incident.title.toWellFormed(),
     incident.severity,
     incident.state,
@@ -140,13 +150,14 @@ export function storeIncidentChange(
     incident.reopens,
     incident.summary,
     Number(incident.isRetitled === true),
+    incident.writeUp === undefined ? null : JSON.stringify(incident.writeUp),
     incident.id,
   );
   const leadUpSequences =
     input.change.kind === 'reopen' ? findLeadUpEntries(connection, before, { at: input.attribution.at, because }) : [];
-  insertEntries(connection, [addEntryText(withLeadUp(entry, leadUpSequences))], input.attribution.at);
+  const [added] = insertEntries(connection, [addEntryText(withLeadUp(entry, leadUpSequences))], input.attribution.at);
   bumpIncidentCards(connection, incident.id);
-  return { kind: 'changed', incident };
+  return { kind: 'changed', incident, sequence: added?.sequence ?? 0 };
 }
 
 /**
@@ -210,6 +221,7 @@ function selectIncidents(
 
 function toIncident(connection: Connection, row: IncidentRow): Incident {
   const runs = connection.select<{ id: RunId }>('SELECT id FROM run WHERE incident = ? ORDER BY ordinal').all(row.id);
+  const writeUp = WRITE_UP.safeParse(parseJson(row.write_up ?? null)).data;
   return {
     id: row.id,
     cluster: row.cluster,
@@ -226,6 +238,7 @@ function toIncident(connection: Connection, row: IncidentRow): Incident {
     reopens: row.reopens,
     summary: row.summary,
     ...(row.is_retitled === 1 && { isRetitled: true }),
+    ...(writeUp !== undefined && { writeUp }),
     runs: runs.map(({ id }) => id),
   };
 }

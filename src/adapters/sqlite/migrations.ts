@@ -297,12 +297,22 @@ CREATE UNIQUE INDEX run_exclusive ON run (cluster) WHERE state IN ('running','pa
 /** Changes no table. It locks out Lockstep 0.6.0, which knows neither an upgrade's gates nor a reboot's new option. */
 const VERSION_12 = '';
 
+/** The incidents that are resolved already get no reminder of their report. */
+const ADD_REPORTS = `
+ALTER TABLE incident ADD COLUMN write_up TEXT;
+INSERT INTO meta (key, value)
+  SELECT 'report-reminders-after', resolved_at FROM incident WHERE state = 'resolved' AND resolved_at IS NOT NULL
+  ORDER BY resolved_at DESC LIMIT 1;
+`;
+
 /**
- * Adds an index for a cluster's last run, and converts what earlier releases have stored in other forms. It also locks
- * out Lockstep 0.7.0, which does not know the findings about an instance's disk, or why a reboot was held back.
+ * Adds an index for a cluster's last run and the text of reports, and converts what earlier releases have stored in other
+ * forms. It also locks out Lockstep 0.7.0, which does not know the findings about an instance's disk, or why a reboot was
+ * held back.
  */
 function migrateToVersion13(database: Database): void {
   database.exec('CREATE INDEX run_by_start ON run (cluster, started_at, ordinal)');
+  database.exec(ADD_REPORTS);
   convertRunTexts(database);
   convertMutes(database);
   // A cluster's first record of problems is built from its converted notices.

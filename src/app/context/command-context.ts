@@ -29,6 +29,8 @@ export interface CommandContext {
   edit(id: string, rendered: RenderedMessage): Promise<void>;
   /** Records that this command acted on the run, so that the run's outcome affects the console's exit code. */
   trackRun(run: RunId): void;
+  /** Records that the text of a report is stored. Otherwise it is returned to the user when the command ends. */
+  confirmSaved?(): void;
 }
 
 export interface CommandContextOptions {

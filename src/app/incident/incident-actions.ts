@@ -5,6 +5,9 @@ import { INCIDENT_TRANSITIONS } from '../../domain/incident/incident-machine.ts'
 import { type Incident, isResolvedAutomatically } from '../../domain/incident/incident.ts';
 import { buildResolveDialog } from '../../messages/answers/incidents.ts';
 import { deriveToken } from '../button-tokens/action-token.ts';
+import type { IncidentId } from '../../domain/common/ids.ts';
+import { REPORT_FORM } from '../../messages/answers/report-form.ts';
+import { buildCommandActions } from '../button-tokens/command-button.ts';
 
 export const INCIDENT_BUTTONS = ['acknowledge', 'mitigate', 'resolve'] as const;
 export type IncidentButton = (typeof INCIDENT_BUTTONS)[number];
@@ -27,6 +30,16 @@ export function buildIncidentAction(
   style: Action['style'] = 'plain',
 ): Action {
   return { ...buildButton(button, incident), style, token: deriveIncidentToken(key, incident, button) };
+}
+
+/** Where the form cannot open, the button runs its command, which shows the report's text. */
+export function buildEditReportActions(key: string, id: IncidentId): readonly Action[] {
+  const actions = buildCommandActions(key, [{ label: REPORT_FORM.button(), line: formatEditReportLine(id) }]);
+  return actions.map((action) => ({ ...action, opensForm: true }));
+}
+
+export function formatEditReportLine(id: IncidentId): string {
+  return `incident report ${id}`;
 }
 
 /** Returns the button that the token belongs to, if the incident's state allows it. */

@@ -3,7 +3,12 @@ import { assertNever } from '../../domain/common/assert-never.ts';
 import type { Problem } from '../../domain/common/problem.ts';
 import { unprefixedCommand, type RichText } from '../../domain/common/rich-text.ts';
 import { INCIDENT_TRANSITIONS, type IncidentChange } from '../../domain/incident/incident-machine.ts';
-import { INCIDENT_SEVERITIES, type IncidentSeverity, type IncidentState } from '../../domain/incident/incident.ts';
+import {
+  INCIDENT_SEVERITIES,
+  UNRESOLVED_STATES,
+  type IncidentSeverity,
+  type IncidentState,
+} from '../../domain/incident/incident.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import { formatPerson } from '../../domain/common/person.ts';
 import { formatDefaultIncidentTitle } from '../../messages/incidents/lifecycle.ts';
@@ -31,6 +36,7 @@ import {
 import { findImpliedCluster, listLocalClusters } from '../context/cluster-lookup.ts';
 import { findMistypedCluster } from '../parser/mistyped-cluster.ts';
 import { appendFreeText } from '../parser/free-text.ts';
+import { handleReport, type ReportOptions } from './report-command.ts';
 
 export const INCIDENT_ACTIONS = [
   'open',
@@ -42,11 +48,12 @@ export const INCIDENT_ACTIONS = [
   'title',
   'severity',
   'note',
+  'report',
   'show',
   'list',
 ] as const;
 
-export interface IncidentArgs {
+export interface IncidentArgs extends ReportOptions {
   readonly act: (typeof INCIDENT_ACTIONS)[number];
   readonly incident: string | null;
   readonly cluster: ClusterConfig | null;
@@ -55,8 +62,6 @@ export interface IncidentArgs {
   readonly ago: number | null;
   readonly corrects: number | null;
 }
-
-const UNRESOLVED: readonly IncidentState[] = ['open', 'acknowledged', 'mitigated'];
 
 /** Refuses a missing severity, and a title without `open`, as in `incident prod is down`. */
 export function validateIncident(
@@ -72,6 +77,13 @@ export function validateIncident(
       code: 'missing-argument',
       text: formatMissingArgument('incident severity', { values: INCIDENT_SEVERITIES }),
       next,
+    };
+  }
+  if (act === 'report' && parseLoneId(args).text !== null) {
+    return {
+      code: 'bad-argument',
+      text: 'Nothing was run. "incident report" takes each text in quotes, after --title, --summary, --cause or --follow-up.',
+      next: buildLine('report', incident ?? cluster, '--summary <text>'),
     };
   }
   if (act === 'show' && text !== null && parseLoneId(args).text !== null) {
@@ -114,6 +126,8 @@ export async function handleIncident(ctx: CommandContext, args: IncidentArgs): P
       return handleSeverity(ctx, args);
     case 'note':
       return handleNote(ctx, args);
+    case 'report':
+      return handleReport(ctx, { id: parseLoneId(args).id, cluster: args.cluster?.name ?? null }, args);
     case 'ack':
       return handleChange(ctx, args, (why) => ({ kind: 'acknowledge', why }));
     case 'mitigate':
@@ -141,13 +155,18 @@ function parseLead({ person }: CommandContext, text: string | null): string {
 async function handleShow(ctx: CommandContext, args: IncidentArgs): Promise<void> {
   const { id } = parseLoneId(args);
   const cluster = args.cluster?.name ?? null;
-  const chosen = await chooseIncident(ctx, { id, cluster, acceptedStates: UNRESOLVED, command: 'incident show' });
+  const chosen = await chooseIncident(ctx, {
+    id,
+    cluster,
+    acceptedStates: UNRESOLVED_STATES,
+    command: 'incident show',
+  });
   if (chosen.ok) await showIncident(ctx, chosen.value);
   else await (id === null ? listIncidents(ctx, cluster) : ctx.replyPrivately(chosen.error));
 }
 
 async function handleSeverity(ctx: CommandContext, args: IncidentArgs): Promise<void> {
-  const found = await resolveIncident(ctx, args, UNRESOLVED);
+  const found = await resolveIncident(ctx, args, UNRESOLVED_STATES);
   if (found !== null && args.severity !== null)
     await changeSeverity(ctx, found.incident, args.severity, found.freeText);
 }
@@ -223,7 +242,7 @@ async function handleChange(
 }
 
 async function handleTitle(ctx: CommandContext, args: IncidentArgs): Promise<void> {
-  const found = await resolveIncident(ctx, args, UNRESOLVED);
+  const found = await resolveIncident(ctx, args, UNRESOLVED_STATES);
   if (found === null) return;
   if (found.freeText === null) return askForText(ctx, 'title', found);
   const title = truncateTitle(toSingleLine(found.freeText), MAX_TITLE_LENGTH);
@@ -239,7 +258,7 @@ function askForText(ctx: CommandContext, action: 'note' | 'title', { incident }:
 }
 
 async function handleNote(ctx: CommandContext, args: IncidentArgs): Promise<void> {
-  const found = await resolveIncident(ctx, args, UNRESOLVED);
+  const found = await resolveIncident(ctx, args, UNRESOLVED_STATES);
   if (found === null) return;
   if (found.freeText === null) return askForText(ctx, 'note', found);
   await addIncidentNote(ctx, found.incident, {

@@ -65,9 +65,10 @@ import { formatRemaining } from '../../messages/incidents/endings.ts';
 import { listCauseFindings } from '../../domain/problems/symptoms.ts';
 import { REPORT_POLICY } from '../status/probe-cluster.ts';
 import { loadRecord } from '../problems/stored-record.ts';
+import { MAX_FIELD_LENGTHS } from '../../domain/incident/write-up-text.ts';
 
 const MAX_LISTED = 50;
-export const MAX_TITLE_LENGTH = 200;
+export const MAX_TITLE_LENGTH = MAX_FIELD_LENGTHS.title;
 
 export interface IncidentDetails {
   readonly title: string;
@@ -288,7 +289,7 @@ async function recordLead(
     : null;
 }
 
-/** Monitoring often resolves an incident before the person who fixed it can say how. */
+/** Monitoring often resolves an incident before the person who fixed it can say how. An edited report takes a summary too. */
 async function adaptToResolution(
   { deps }: CommandContext,
   { id }: Incident,
@@ -296,7 +297,9 @@ async function adaptToResolution(
 ): Promise<IncidentChange> {
   if (change.kind !== 'resolve' || change.summary === null) return change;
   const current = await deps.store.findIncident(id);
-  return current !== null && isResolvedAutomatically(current) ? { kind: 'summarize', summary: change.summary } : change;
+  const takesSummary =
+    current?.state === 'resolved' && (isResolvedAutomatically(current) || current.writeUp !== undefined);
+  return takesSummary ? { kind: 'summarize', summary: change.summary } : change;
 }
 
 /** Probes once, so that a problem which has been repaired is news if it returns. Returns a sentence about the others. */

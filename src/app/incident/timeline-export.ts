@@ -40,7 +40,7 @@ export interface ExportScope {
   readonly entries: readonly TimelineEntry[];
 }
 
-type ExportDeps = Pick<AppDeps, 'store' | 'clock' | 'clusters' | 'codeVersion'>;
+export type ExportDeps = Pick<AppDeps, 'store' | 'clock' | 'clusters' | 'codeVersion'>;
 
 /**
  * Maximum number of member state entries of each kind to load from the cluster's timeline. Older states do not affect
@@ -91,6 +91,12 @@ async function loadFullRecord(
       instances = addInterruptions(instances, measured, { from, hasRunEnded: run.endedAt !== null });
   }
   return { ...record, instances };
+}
+
+export async function loadIncidentSubject(deps: ExportDeps, incident: Incident): Promise<ReportSubject> {
+  const { id, cluster } = incident;
+  const entries = await deps.store.listTimeline({ incident: id, limit: MAX_FILE_ENTRIES });
+  return loadReportSubject(deps, { kind: 'incident', name: id, cluster, incident, entries });
 }
 
 /** Loads the runs that the entries refer to, and those with the `other` IDs. */

@@ -31,9 +31,10 @@ export type ParamType =
   | { readonly kind: 'command' }
   /**
    * The placeholder also says what the text is. One in quotes (`"reason"`) is a sentence, which can be typed without
-   * quotes. One that starts with `<version` is a target version, revision or channel.
+   * quotes. One that starts with `<version` is a target version, revision or channel. With `isRepeatable`, each use of
+   * the option adds a line.
    */
-  | { readonly kind: 'text'; readonly placeholder: string }
+  | { readonly kind: 'text'; readonly placeholder: string; readonly isRepeatable?: true }
   | { readonly kind: 'int'; readonly min: number; readonly max: number }
   /**
    * A duration such as `90s`, `15m`, `2h` or `7 days`, parsed to ms. With `orSince`, a past timestamp is also accepted
@@ -75,6 +76,8 @@ export interface Param<T extends ParamType = ParamType, R extends boolean = bool
 interface Condition {
   readonly with: string;
   readonly of: readonly string[];
+  /** Unless the first argument has such a value, a typed line does not know the option, so it can be free text. */
+  readonly isUnknownOtherwise?: true;
 }
 
 export function holds(condition: Condition, values: Readonly<Record<string, Value>>): boolean {
@@ -83,6 +86,10 @@ export function holds(condition: Condition, values: Readonly<Record<string, Valu
 
 export function isSentenceParam(type: ParamType): boolean {
   return type.kind === 'text' && type.placeholder.startsWith('"');
+}
+
+export function isRepeatableParam(type: ParamType): boolean {
+  return type.kind === 'text' && type.isRepeatable === true;
 }
 
 export function isVersionParam(type: ParamType): boolean {

@@ -19,12 +19,14 @@ import { isMemberParam, isName } from './member-arguments.ts';
 import { hasQuestionMark } from './question.ts';
 import { findOption, parseOptionToken, type OptionToken } from './option-token.ts';
 import { badArgument, findEnumValue, parseValue, type Vocabulary } from './parse-value.ts';
-import { assignArguments, type ParsedLine, type PositionalToken } from './assign-arguments.ts';
+import { applyDefaults, assignArguments, type ParsedLine, type PositionalToken } from './assign-arguments.ts';
 import {
   formatCommandUsage,
   isReadOnlyCommand,
+  isRepeatableParam,
   isSentenceParam,
   type Command,
+  type Param,
   type Value,
 } from './command-definition.ts';
 import { suggest } from './suggest.ts';
@@ -34,6 +36,25 @@ import { unprefixedCommand } from '../../domain/common/rich-text.ts';
 
 /** `tokens` are the tokens of `line` without the command name. */
 export function parseArguments(
+  command: Command,
+  line: string,
+  tokens: readonly Token[],
+  vocabulary: Vocabulary,
+): Result<ParsedLine, Problem> {
+  const known = Object.entries(command.params).filter(([, { only }]) => isKnownOption(command, only, tokens));
+  if (known.length === Object.keys(command.params).length)
+    return parseKnownArguments(command, line, tokens, vocabulary);
+  const parsed = parseKnownArguments({ ...command, params: Object.fromEntries(known) }, line, tokens, vocabulary);
+  return parsed.ok ? applyDefaults(command, parsed.value.values, vocabulary) : parsed;
+}
+
+function isKnownOption(command: Command, only: Param['only'], [first]: readonly Token[]): boolean {
+  if (only?.isUnknownOtherwise !== true) return true;
+  const type = command.params[only.with]?.type;
+  return type?.kind === 'enum' && only.of.includes(findEnumValue(type, first?.text ?? '') ?? '');
+}
+
+function parseKnownArguments(
   command: Command,
   line: string,
   tokens: readonly Token[],
@@ -90,9 +111,11 @@ function parseTokens(input: ArgumentsInput, tokens: readonly Token[]): Result<Pa
     }
     const allowsSentence = positionals.length > 0 || input.sentences === 'anywhere';
     const parsed = parseOption(input, { ...option, token, allowsSentence }, list.slice(at + 1));
-    if (option.name in values) return err(usageProblem(command, formatOptionMisuse(option.name, 'twice')));
+    const earlier = values[option.name];
+    if (earlier !== undefined && !isRepeatableParam(command.params[option.name]?.type ?? { kind: 'flag' }))
+      return err(usageProblem(command, formatOptionMisuse(option.name, 'twice')));
     if (!parsed.ok) return parsed;
-    values[option.name] = parsed.value.value;
+    values[option.name] = earlier === undefined ? parsed.value.value : [earlier, parsed.value.value].join('\n');
     at += parsed.value.taken;
   }
   const rest = takeImpliedOptions(command, positionals, values, vocabulary);

@@ -8,6 +8,7 @@ import { findOngoingOutage } from '../problems/stored-outages.ts';
 import { isPartOf } from '../../domain/watch/shared-outage.ts';
 import { findLeadAccount } from '../incident/handover.ts';
 import type { AppDeps } from '../context/deps.ts';
+import type { Incident } from '../../domain/incident/incident.ts';
 
 /** Returns those in `notify`, which defaults to the operators. */
 export function getIncidentMentions(cluster: ClusterConfig | undefined): readonly string[] {
@@ -33,7 +34,7 @@ export async function loadStoppedRunMentions(
   cluster: ClusterConfig | undefined,
   { requestedBy }: Run,
 ): Promise<readonly string[]> {
-  const leads = await loadLeadMentions(store, cluster);
+  const leads = await loadCurrentLeadMentions(store, cluster);
   return limitMentions([...listChatAccounts(cluster, requestedBy), ...leads, ...getIncidentMentions(cluster)]);
 }
 
@@ -67,14 +68,22 @@ export async function loadIncidentMentions(
     ({ name }) => name === cluster || (outage?.lead === cluster && isPartOf(outage, name)),
   );
   const own = affected.find(({ name }) => name === cluster);
-  return limitMentions([...(await loadLeadMentions(deps.store, own)), ...affected.flatMap(getIncidentMentions)]);
+  return limitMentions([...(await loadCurrentLeadMentions(deps.store, own)), ...affected.flatMap(getIncidentMentions)]);
 }
 
-async function loadLeadMentions(
+async function loadCurrentLeadMentions(
   store: AppDeps['store'],
   cluster: ClusterConfig | undefined,
 ): Promise<readonly string[]> {
   const incident = cluster === undefined ? null : await store.findOpenIncident(cluster.name);
+  return loadLeadMentions(store, cluster, incident);
+}
+
+export async function loadLeadMentions(
+  store: AppDeps['store'],
+  cluster: ClusterConfig | undefined,
+  incident: Incident | null,
+): Promise<readonly string[]> {
   const lead = incident === null ? null : await findLeadAccount(store, incident);
   return lead === null ? [] : listChatAccounts(cluster, lead);
 }

@@ -30,7 +30,7 @@ import type { RenderedMessage } from '../../ports/chat.ts';
 import { buildCommandActions, getCommandLabel, type CommandButton } from '../button-tokens/command-button.ts';
 import { findCluster } from '../context/cluster-lookup.ts';
 import { findLatestNote, findPrecedingRun } from '../incident/handover.ts';
-import { buildIncidentAction, listStateButtons } from '../incident/incident-actions.ts';
+import { buildEditReportActions, buildIncidentAction, listStateButtons } from '../incident/incident-actions.ts';
 import { findUnansweredCall } from '../incident/unanswered-call.ts';
 import { getApprovalScope, loadApprovalValidity } from './approvers.ts';
 import { getApproverMentions, loadIncidentMentions } from './mentions.ts';
@@ -110,10 +110,11 @@ function buildIncidentCardActions(
 ): readonly Action[] {
   const { cluster, id, state } = incident;
   if (state === 'resolved') {
-    return buildCommandActions(deps.tokenKey, [
+    const reading = buildCommandActions(deps.tokenKey, [
       { label: 'Report', line: `timeline ${id} --format html`, style: 'primary' },
       { label: 'Timeline', line: `timeline ${id}` },
     ]);
+    return [...reading, ...buildEditReportActions(deps.tokenKey, id)];
   }
   const line = next ?? `status ${cluster}`;
   const plansRepair = !READING_COMMANDS.test(line);

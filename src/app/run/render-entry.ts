@@ -18,12 +18,18 @@ import {
 } from '../button-tokens/command-button.ts';
 import { canChange, findCluster } from '../context/cluster-lookup.ts';
 import type { AppDeps } from '../context/deps.ts';
-import { buildIncidentAction } from '../incident/incident-actions.ts';
+import { buildEditReportActions, buildIncidentAction } from '../incident/incident-actions.ts';
 import { loadRecord } from '../problems/stored-record.ts';
 import { findOngoingOutage } from '../problems/stored-outages.ts';
-import { loadReportSubject, MAX_FILE_ENTRIES, renderExportFile } from '../incident/timeline-export.ts';
+import { loadIncidentSubject, MAX_FILE_ENTRIES, renderExportFile } from '../incident/timeline-export.ts';
 import { loadPackaging } from '../status/run-history.ts';
-import { getApproverMentions, getRequesterMentions, loadIncidentMentions, loadStoppedRunMentions } from './mentions.ts';
+import {
+  getApproverMentions,
+  getRequesterMentions,
+  loadIncidentMentions,
+  loadLeadMentions,
+  loadStoppedRunMentions,
+} from './mentions.ts';
 
 export type RenderDeps = Pick<AppDeps, 'store' | 'clock' | 'clusters' | 'tokenKey' | 'codeVersion'>;
 
@@ -38,7 +44,7 @@ export async function renderEntry(
     ? await loadAcknowledgeActions(deps, entry, platform)
     : buildActions(deps, entry, platform);
   const view = { entry, run, impact: await loadImpact(deps, entry), actions };
-  const files = entry.kind === 'incident-resolved' ? await renderReportFiles(deps, entry) : [];
+  const files = postsReport(entry) ? await renderReportFiles(deps, entry) : [];
   return {
     message:
       (platform === 'console' ? null : warningMessage(view)) ??
@@ -68,14 +74,19 @@ async function loadImpact({ store }: RenderDeps, entry: TimelineEntry): Promise<
   );
 }
 
+function postsReport({ kind, says }: TimelineEntry): boolean {
+  return kind === 'incident-resolved' || says?.[0]?.code === 'incident-report';
+}
+
+function isReportReminder({ says }: TimelineEntry): boolean {
+  return says?.[0]?.code === 'incident-report-reminder';
+}
+
 async function renderReportFiles(deps: RenderDeps, entry: TimelineEntry): Promise<readonly FileAttachment[]> {
   const incident = entry.incident === null ? null : await deps.store.findIncident(entry.incident);
   if (incident === null) return [];
-  const { id, cluster } = incident;
-  const entries = await deps.store.listTimeline({ incident: id, limit: MAX_FILE_ENTRIES });
-  const subject = await loadReportSubject(deps, { kind: 'incident', name: id, cluster, incident, entries });
-  const file = await renderExportFile({}, subject, 'html');
-  const caption = TIMELINE_CARD.report(formatTimelineSubject('incident', id));
+  const file = await renderExportFile({}, await loadIncidentSubject(deps, incident), 'html');
+  const caption = TIMELINE_CARD.report(formatTimelineSubject('incident', incident.id));
   return file.ok ? [{ ...file.value, caption }] : [];
 }
 
@@ -108,9 +119,12 @@ async function loadAcknowledgeActions(
 }
 
 /** An alert offers its explanation, and an available update its plan, unless the cluster is read-only. */
-function buildActions(deps: RenderDeps, { cluster, says = [] }: TimelineEntry, platform: Platform): readonly Action[] {
+function buildActions(deps: RenderDeps, entry: TimelineEntry, platform: Platform): readonly Action[] {
+  const { cluster, incident, says = [] } = entry;
   const [payload] = says;
   if (cluster === null) return [];
+  if (incident !== null && (postsReport(entry) || isReportReminder(entry)) && platform !== 'console')
+    return buildEditReportActions(deps.tokenKey, incident);
   // In a console, the numbers belong to the last card with buttons, which must stay the incident's.
   if (payload?.code === 'trouble' && platform !== 'console')
     return buildCommandActions(deps.tokenKey, [{ label: 'Explain', line: `explain ${cluster}` }]);
@@ -142,6 +156,8 @@ function reportsPause({ kind, run, says = [] }: TimelineEntry): boolean {
 async function loadMentions(deps: RenderDeps, entry: TimelineEntry, run: Run | undefined): Promise<readonly string[]> {
   const cluster = entry.cluster === null ? undefined : findCluster(deps, entry.cluster);
   if (run !== undefined && reportsPause(entry)) return loadStoppedRunMentions(deps.store, cluster, run);
+  if (entry.incident !== null && isReportReminder(entry))
+    return loadLeadMentions(deps.store, cluster, await deps.store.findIncident(entry.incident));
   if (isAlertReminder(entry))
     return loadIncidentMentions(deps, (await findOngoingOutage(deps.store, entry.cluster))?.lead ?? entry.cluster);
   if (entry.kind === 'incident-worsened' || entry.kind === 'incident-reopened')

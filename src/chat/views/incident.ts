@@ -39,7 +39,7 @@ export function incidentsData(incidents: readonly Incident[]): IncidentsData {
 }
 
 function incidentFields(incident: Incident): Omit<IncidentData, 'kind'> {
-  const { id, cluster, title, severity, state, lead, origin, reopens, summary, runs } = incident;
+  const { id, cluster, title, severity, state, lead, origin, reopens, summary, writeUp, runs } = incident;
   return {
     incident: id,
     cluster,
@@ -58,6 +58,10 @@ function incidentFields(incident: Incident): Omit<IncidentData, 'kind'> {
     resolvedBy: incident.resolved?.by ?? null,
     reopens,
     summary,
+    cause: writeUp?.cause || null,
+    followUps: writeUp?.followUps ?? [],
+    reportSavedAt: toIsoTime(writeUp?.saved ?? null),
+    reportSavedBy: writeUp?.saved?.by ?? null,
     runs,
   };
 }

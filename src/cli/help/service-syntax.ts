@@ -3,7 +3,7 @@
  * new chat command gets its shell command, help and completion without further work.
  */
 import { COMMANDS } from '../../../commands/index.ts';
-import { quoteIfNeeded, type Command, type Param } from '../../app/parser/command-definition.ts';
+import { isRepeatableParam, quoteIfNeeded, type Command, type Param } from '../../app/parser/command-definition.ts';
 import { tokenize } from '../../app/parser/tokenize.ts';
 import { isLoginName } from '../../domain/common/person.ts';
 import type { Problem } from '../../domain/common/problem.ts';
@@ -78,7 +78,7 @@ export function parseServiceRequest(command: ServiceCommand, args: readonly stri
   const { definition } = command;
   const types: OptionTypes = Object.fromEntries([
     ...command.options.map(({ name, value }) => [name.slice(2), value === null ? 'boolean' : 'string'] as const),
-    ...listOptions(definition).map(([name, { type }]) => [name, type.kind === 'flag' ? 'boolean' : 'string'] as const),
+    ...listOptions(definition).map(([name, { type }]) => [name, toOptionType(type)] as const),
   ]);
   const usage = `lockstep ${command.name} ${command.usage}`;
   const parsed = parseOptions(args, types, usage);
@@ -102,6 +102,11 @@ export function parseServiceRequest(command: ServiceCommand, args: readonly stri
     ...(Object.hasOwn(definition.params, 'no-wait') ? ['--no-wait'] : []),
   ].join(' ');
   return ok({ line, as, config, data, followsRun: values['wait'] === true || definition.name === 'wait' });
+}
+
+function toOptionType(type: Param['type']): OptionTypes[string] {
+  if (type.kind === 'flag') return 'boolean';
+  return isRepeatableParam(type) ? 'lines' : 'string';
 }
 
 /** Returns a form that the chat parser reads as exactly this one word, or null if there is none. It has no escapes. */

@@ -10,7 +10,8 @@ import type { Problem } from '../../domain/common/problem.ts';
 import { err, ok, type Result } from '../../domain/common/result.ts';
 import { ARGUMENT_ERRORS } from '../../messages/cli/arguments.ts';
 
-export type OptionTypes = Readonly<Record<string, 'string' | 'boolean'>>;
+/** An option of the type `lines` can be repeated, and each use adds a line. */
+export type OptionTypes = Readonly<Record<string, 'string' | 'lines' | 'boolean'>>;
 
 type OptionValues<T extends OptionTypes> = {
   readonly [K in keyof T]: T[K] extends 'boolean' ? boolean : string | undefined;
@@ -27,7 +28,10 @@ export function parseOptions<const T extends OptionTypes>(
   usage: string,
 ): Result<ParsedOptions<T>, Problem> {
   const options: NonNullable<ParseArgsConfig['options']> = Object.fromEntries(
-    Object.entries(types).map(([name, type]) => [name, { type }]),
+    Object.entries(types).map(([name, type]) => [
+      name,
+      type === 'lines' ? { type: 'string', multiple: true } : { type },
+    ]),
   );
   try {
     const parsed = parseArgs({ args: [...args], options, allowPositionals: true, strict: true });
@@ -36,10 +40,10 @@ export function parseOptions<const T extends OptionTypes>(
     const dashed = parsed.positionals.find((word) => findOption(Object.keys(types), { text: word, quoted: false }));
     if (dashed !== undefined) return err(unknownOptionProblem(dashed, Object.keys(types), usage));
     const values = Object.fromEntries(
-      Object.entries(types).map(([name, type]) => [
-        name,
-        parsed.values[name] ?? (type === 'boolean' ? false : undefined),
-      ]),
+      Object.entries(types).map(([name, type]) => {
+        const value = parsed.values[name] ?? (type === 'boolean' ? false : undefined);
+        return [name, Array.isArray(value) ? value.join('\n') : value];
+      }),
     );
     // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- parsed with the same types
     return ok({ values: values as OptionValues<T>, rest: parsed.positionals });

@@ -19,6 +19,7 @@ import {
   type IncidentState,
   type Attribution,
 } from './incident.ts';
+import { WRITE_UP_FIELDS, type WriteUp } from './write-up.ts';
 
 export type IncidentChange =
   /** `why` is a sentence for the timeline, or null. */
@@ -35,6 +36,8 @@ export type IncidentChange =
   /** Replaces the summary of a resolved incident. */
   | { readonly kind: 'summarize'; readonly summary: string }
   | { readonly kind: 'title'; readonly title: string }
+  /** Saves the report. A field that is not in `edits` keeps its stored text, or at the first save that of `draft`. */
+  | { readonly kind: 'report'; readonly draft: WriteUp; readonly edits: Partial<WriteUp> }
   /** Lockstep replaces its own title, because it has learned more. */
   | { readonly kind: 'rename'; readonly title: string }
   | { readonly kind: 'lead'; readonly who: string }
@@ -53,6 +56,7 @@ export const INCIDENT_TRANSITIONS: Readonly<Record<IncidentChange['kind'], reado
   summarize: ['resolved'],
   reopen: ['mitigated', 'resolved'],
   title: ['open', 'acknowledged', 'mitigated', 'resolved'],
+  report: ['open', 'acknowledged', 'mitigated', 'resolved'],
   rename: ['open', 'acknowledged', 'mitigated'],
   lead: ['open', 'acknowledged', 'mitigated'],
   unacknowledge: ['acknowledged', 'mitigated'],
@@ -100,7 +104,12 @@ function buildTransition(incident: Incident, change: IncidentChange, attribution
       );
     case 'resolve':
       return apply(
-        { state: 'resolved', resolved: attribution, summary: change.summary ?? incident.summary },
+        {
+          state: 'resolved',
+          resolved: attribution,
+          summary: chooseSummary(incident, change.summary, attribution),
+          ...revertToDraft(incident),
+        },
         {
           code: 'incident-resolved',
           incident: id,
@@ -116,6 +125,7 @@ function buildTransition(incident: Incident, change: IncidentChange, attribution
           mitigated: null,
           resolved: null,
           reopens: incident.reopens + 1,
+          ...revertToDraft(incident),
         },
         {
           code: 'incident-reopened',
@@ -132,6 +142,18 @@ function buildTransition(incident: Incident, change: IncidentChange, attribution
         { title: change.title, isRetitled: true },
         { code: 'incident-title', incident: id, title: change.title },
       );
+    case 'report': {
+      const { title, summary, cause, followUps } = mergeReport(incident, change);
+      const edited = WRITE_UP_FIELDS.filter((field) => field in change.edits);
+      return apply(
+        {
+          ...(edited.includes('title') && { title, isRetitled: true }),
+          summary: summary === '' ? null : summary,
+          writeUp: { cause, followUps, saved: attribution },
+        },
+        { code: 'incident-report', incident: id, title, summary, cause, followUps, edited },
+      );
+    }
     case 'rename': {
       // A user may have named the incident since Lockstep read it.
       const title = hasUserTitle(incident) ? incident.title : change.title;
@@ -153,4 +175,25 @@ function buildTransition(incident: Incident, change: IncidentChange, attribution
     default:
       return assertNever(change);
   }
+}
+
+/** Monitoring's sentence does not replace the summary of a report that a user has edited. */
+function chooseSummary({ summary, writeUp }: Incident, given: string | null, { by }: Attribution): string | null {
+  return by === 'lockstep' && writeUp !== undefined ? summary : (given ?? summary);
+}
+
+/** A report that was saved earlier does not cover how the incident ended. */
+function revertToDraft({ writeUp }: Incident): Partial<Incident> {
+  return writeUp === undefined ? {} : { writeUp: { ...writeUp, saved: null } };
+}
+
+/** The stored text wins over the draft, because another user may have saved the report since the draft was made. */
+function mergeReport(incident: Incident, { draft, edits }: Extract<IncidentChange, { kind: 'report' }>): WriteUp {
+  const { title, summary, writeUp } = incident;
+  return {
+    ...draft,
+    ...(hasUserTitle(incident) && { title }),
+    ...(writeUp !== undefined && { summary: summary ?? '', cause: writeUp.cause, followUps: writeUp.followUps }),
+    ...edits,
+  };
 }

@@ -11,6 +11,7 @@ import type { StoredWriteUp } from './write-up.ts';
 
 export const INCIDENT_STATES = ['open', 'acknowledged', 'mitigated', 'resolved'] as const;
 export type IncidentState = (typeof INCIDENT_STATES)[number];
+export const UNRESOLVED_STATES: readonly IncidentState[] = ['open', 'acknowledged', 'mitigated'];
 
 /** Most severe first. */
 export const INCIDENT_SEVERITIES = ['critical', 'major', 'minor'] as const;

@@ -1,4 +1,5 @@
 /** The part of an incident's report that a person writes. All of it is untrusted text. */
+import { isByLockstep, type TimelineEntry } from '../timeline/timeline.ts';
 import type { Attribution } from './incident.ts';
 
 export interface FollowUp {
@@ -18,4 +19,20 @@ export interface WriteUp {
 export interface StoredWriteUp extends Pick<WriteUp, 'cause' | 'followUps'> {
   /** Null while the report is a draft. */
   readonly saved: Attribution | null;
+}
+
+export const WRITE_UP_FIELDS = ['title', 'summary', 'cause', 'followUps'] as const;
+export type WriteUpField = (typeof WRITE_UP_FIELDS)[number];
+
+/** Returns the last of the entries in which a user wrote the field. */
+export function findLastEdit(entries: readonly TimelineEntry[], field: WriteUpField): TimelineEntry | undefined {
+  return entries.findLast((entry) => !isByLockstep(entry) && listEditedFields(entry).includes(field));
+}
+
+function listEditedFields({ says = [] }: TimelineEntry): readonly WriteUpField[] {
+  const [payload] = says;
+  if (payload?.code === 'incident-report') return payload.edited;
+  if (payload?.code === 'incident-title') return ['title'];
+  if (payload?.code === 'incident-summary') return ['summary'];
+  return payload?.code === 'incident-resolved' && payload.why !== null ? ['summary'] : [];
 }

@@ -495,6 +495,16 @@ export type IncidentEvent = { readonly incident: IncidentId } & (
   | { readonly code: 'incident-unacknowledged' }
   | { readonly code: 'incident-summary'; readonly why: string }
   | { readonly code: 'incident-title'; readonly title: string }
+  /** A user has saved the report. It has the whole text, of which the user changed the `edited` fields. */
+  | {
+      readonly code: 'incident-report';
+      readonly title: string;
+      readonly summary: string;
+      readonly cause: string;
+      readonly followUps: readonly { readonly text: string; readonly owner: string | null }[];
+      readonly edited: readonly ('title' | 'summary' | 'cause' | 'followUps')[];
+    }
+  | { readonly code: 'incident-report-reminder' }
   | { readonly code: 'incident-lead'; readonly who: string }
   | {
       readonly code: 'incident-worsened' | 'incident-deescalated';

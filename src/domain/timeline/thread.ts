@@ -76,6 +76,8 @@ function getNoteAudience(entry: TimelineEntry, payload: EntryPayload | undefined
   if (['starts-soon', 'start-blocked', 'start-possible'].includes(payload?.code ?? '')) return 'all';
   if (payload?.code === 'incident-summary' || payload?.code === 'incident-title')
     return isByLockstep(entry) ? 'none' : 'chat';
+  if (payload?.code === 'incident-report') return 'chat';
+  if (payload?.code === 'incident-report-reminder') return 'all';
   if (payload?.code === 'impact') return payload.isWorse ? 'chat' : 'none';
   // A note with an author quotes a message that is in the chat already.
   return payload === undefined && run === null && author === undefined ? 'all' : 'none';

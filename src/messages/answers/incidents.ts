@@ -25,6 +25,7 @@ const CHANGE_MESSAGES: Readonly<Record<IncidentChange['kind'], string>> = {
   reopen: 'is reopened',
   rename: 'has a new title',
   title: 'has a new title',
+  report: 'has a saved report',
   lead: 'has a new lead',
   worsen: 'now has a higher severity',
   severity: 'has a new severity',

@@ -12,6 +12,8 @@ import { formatDuration, formatMinutes } from '../../text/time.ts';
 import { runNoun } from './values.ts';
 
 const MAX_NOTE_LENGTH = 140;
+/** The report has the whole summary. */
+const MAX_SUMMARY_LENGTH = 300;
 
 export function formatIncidentsTitle(count: number, open: number): string {
   return `${count === 1 ? '1 incident' : `${count} incidents, newest first`} (${open} unresolved)`;
@@ -33,7 +35,7 @@ export const INCIDENT_CARD = {
   resolveRecovered: () => 'Press Resolve, because the cluster has recovered.',
   resolveYourself: () => 'Press Resolve when this is over. Lockstep does not resolve this incident itself.',
   checkStatus: () => 'Press Status to check the cluster.',
-  resolution: (summary: string) => `Resolution: ${summary}`,
+  resolution: (summary: string) => `Resolution: ${truncate(summary.replace(/\s+/g, ' '), MAX_SUMMARY_LENGTH)}`,
   unverified: (title: string) => `${title} (could not be checked again)`,
   note: ({ actor, author, text, evidence }: TimelineEntry) =>
     `Note from ${toDisplayName(author ?? actor)}: “${truncate(toSingleLine(author === undefined ? text : (evidence ?? '')), MAX_NOTE_LENGTH)}”`,

@@ -1,6 +1,8 @@
 /** Timeline messages for the lifecycle of an incident, and default incident titles. */
 import { assertNever } from '../../domain/common/assert-never.ts';
 import type { IncidentEvent, EntryPayload } from '../../domain/timeline/event-payloads.ts';
+import { toWriteUpText } from '../../domain/incident/write-up-text.ts';
+import { formatLabeledFields, REPORT_FORM } from '../answers/report-form.ts';
 
 export function isIncidentEvent(event: EntryPayload): event is IncidentEvent {
   return event.code.startsWith('incident-');
@@ -25,6 +27,10 @@ export function formatIncidentEvent(event: IncidentEvent): string {
       return `Summary of incident ${incident}: ${event.why}`;
     case 'incident-title':
       return `New title of incident ${incident}: ${event.title}`;
+    case 'incident-report':
+      return `Saved the report of incident ${incident}.\n${formatLabeledFields(toWriteUpText(event))}`;
+    case 'incident-report-reminder':
+      return REPORT_FORM.reminder(incident);
     case 'incident-lead':
       return `${event.who} is now the lead of incident ${incident}.`;
     case 'incident-worsened':

@@ -151,6 +151,8 @@ const NON_RUN_CODES: Readonly<Record<Exclude<EntryPayload, RunEvent>['code'], tr
   'incident-lead': true,
   'incident-title': true,
   'incident-summary': true,
+  'incident-report': true,
+  'incident-report-reminder': true,
   'incident-worsened': true,
   'incident-deescalated': true,
   'log-excerpt': true,

@@ -32,6 +32,7 @@ const FOLDED_CODES: ReadonlySet<string> = new Set([
   'reminder',
   'more-of-kind',
   'incident-unacknowledged',
+  'incident-report-reminder',
 ]);
 
 function isFolded(entry: TimelineEntry): boolean {
