@@ -11,11 +11,12 @@ import { truncate } from '../../domain/common/truncate.ts';
 import { COMPONENT_LIMITS } from './limits.ts';
 
 /**
- * What a button click triggers: the action itself (`press`), a confirmation prompt (`confirm`) or a text input form
- * (`ask`).
+ * What a button click triggers: the action itself (`press`), a confirmation prompt (`confirm`), a text input form
+ * (`ask`) or a prefilled form (`form`).
  */
 export type ButtonStep =
   | { readonly kind: 'press'; readonly token: string }
+  | { readonly kind: 'form'; readonly token: string }
   | { readonly kind: 'confirm'; readonly asks: InputMode; readonly token: string }
   | { readonly kind: 'ask'; readonly required: boolean; readonly token: string };
 
@@ -31,7 +32,7 @@ export interface Confirmation {
 type ButtonRow = APIActionRowComponent<APIButtonComponent>;
 
 const CONFIRMATION_ID = /^yes:(\d{1,20}):([\s\S]+)$/;
-const PREFIXED_ID = /^(sure|sure\?|sure!|ask\?|ask!):([\s\S]+)$/;
+const PREFIXED_ID = /^(sure|sure\?|sure!|ask\?|ask!|open):([\s\S]+)$/;
 type Style = ButtonStyle.Primary | ButtonStyle.Secondary | ButtonStyle.Danger;
 
 const BUTTON_STYLES: Readonly<Record<Action['style'], Style>> = {
@@ -77,6 +78,7 @@ export function buildConfirmRow(
 }
 
 export function getFirstStep(action: Action): ButtonStep {
+  if (action.opensForm === true) return { kind: 'form', token: action.token };
   const asks: InputMode = action.ask === undefined ? 'nothing' : action.ask.required ? 'required' : 'optional';
   if (action.confirm !== null) return { kind: 'confirm', asks, token: action.token };
   return getStepAfterConfirm({ kind: 'confirm', asks, token: action.token });
@@ -90,6 +92,8 @@ export function toCustomId(step: ButtonStep): string {
   switch (step.kind) {
     case 'press':
       return step.token;
+    case 'form':
+      return `open:${step.token}`;
     case 'confirm':
       return `${{ nothing: 'sure', optional: 'sure?', required: 'sure!' }[step.asks]}:${step.token}`;
     case 'ask':
@@ -101,6 +105,7 @@ export function toCustomId(step: ButtonStep): string {
 
 export function parseCustomId(id: string): ButtonStep {
   const [, prefix, token = ''] = PREFIXED_ID.exec(id) ?? [];
+  if (prefix === 'open') return { kind: 'form', token };
   if (prefix === 'sure') return { kind: 'confirm', asks: 'nothing', token };
   if (prefix === 'sure?') return { kind: 'confirm', asks: 'optional', token };
   if (prefix === 'sure!') return { kind: 'confirm', asks: 'required', token };

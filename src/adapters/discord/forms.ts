@@ -1,6 +1,6 @@
 /**
- * Builds Discord modals and parses their submissions. There are two kinds: the form for a command that was entered
- * without arguments, and the text prompt that a button opens.
+ * Builds Discord modals and parses their submissions. There are three kinds: the form for a command that was entered
+ * without arguments, and the text prompt or the prefilled form that a button opens.
  */
 import {
   LabelBuilder,
@@ -19,14 +19,17 @@ import { truncate } from '../../domain/common/truncate.ts';
 import { toCommandArgs, hasForm, MAX_TEXT_INPUT_LENGTH, listSelectOptions } from '../chat-common/forms.ts';
 import { toCustomId, parseCustomId } from './buttons.ts';
 import { COMPONENT_LIMITS } from './limits.ts';
+import type { TextForm } from '../../app/inbound/report-form.ts';
 
 const FORM_ID_PREFIX = 'form:';
+const TEXT_FORM_ID_PREFIX = 'edit:';
 const TEXT_FIELD_ID = 'words';
 
 /** The command or button action that a submitted modal belongs to. */
 export type FormSubmission =
   | { readonly kind: 'command'; readonly name: string }
   | { readonly kind: 'press'; readonly token: string }
+  | { readonly kind: 'form'; readonly state: string }
   | { readonly kind: 'unknown' };
 
 /** Whether to open the command's form, which happens when the command was entered without arguments. */
@@ -121,18 +124,45 @@ export function buildPromptForm(
     );
 }
 
+/** The inputs take as much as Discord allows, because a client cuts off pasted text at the maximum length. */
+export function buildTextForm({ title, state, inputs }: TextForm): ModalBuilder {
+  const fields = inputs.map(({ name, label, hint, value, isMultiline, isRequired }) => {
+    const input = new TextInputBuilder()
+      .setCustomId(name)
+      .setStyle(isMultiline ? TextInputStyle.Paragraph : TextInputStyle.Short)
+      .setRequired(isRequired)
+      .setMaxLength(COMPONENT_LIMITS.textInput);
+    return new LabelBuilder()
+      .setLabel(truncate(label, COMPONENT_LIMITS.label))
+      .setDescription(truncate(hint, COMPONENT_LIMITS.labelDescription))
+      .setTextInputComponent(value === '' ? input : input.setValue(value));
+  });
+  return new ModalBuilder()
+    .setCustomId(`${TEXT_FORM_ID_PREFIX}${state}`)
+    .setTitle(truncate(title, COMPONENT_LIMITS.modalTitle))
+    .addLabelComponents(...fields);
+}
+
 export function parseFormSubmission(customId: string): FormSubmission {
+  if (customId.startsWith(TEXT_FORM_ID_PREFIX))
+    return { kind: 'form', state: customId.slice(TEXT_FORM_ID_PREFIX.length) };
   if (customId.startsWith(FORM_ID_PREFIX)) return { kind: 'command', name: customId.slice(FORM_ID_PREFIX.length) };
   const step = parseCustomId(customId);
   return step.kind === 'ask' ? { kind: 'press', token: step.token } : { kind: 'unknown' };
 }
 
-/** Converts submitted modal fields to command arguments. A select menu contributes its first selected value. */
+/** Converts submitted modal fields to command arguments. */
 export function toFormArgs(command: CommandShape, fields: ReadonlyMap<string, string | readonly string[]>): Given {
-  const args = [...fields].map(
-    ([name, value]) => [name, typeof value === 'string' ? value : (value[0] ?? '')] as const,
+  return toCommandArgs(command, Object.entries(toFormValues(fields)));
+}
+
+/** A select menu contributes its first selected value. */
+export function toFormValues(
+  fields: ReadonlyMap<string, string | readonly string[]>,
+): Readonly<Record<string, string>> {
+  return Object.fromEntries(
+    [...fields].map(([name, value]) => [name, typeof value === 'string' ? value : (value[0] ?? '')]),
   );
-  return toCommandArgs(command, args);
 }
 
 export function readPromptText(fields: ReadonlyMap<string, string | readonly string[]>): string | null {

@@ -25,7 +25,9 @@ import {
   readPromptText,
   buildPromptForm,
   buildCommandForm,
+  buildTextForm,
   toFormArgs,
+  toFormValues,
   parseFormSubmission,
   shouldOpenForm,
   withOptionalCluster,
@@ -36,6 +38,7 @@ import { ERROR_CODES } from './error-codes.ts';
 import type { Replies, Reply } from './replies.ts';
 import { toAutocompleteChoices, fetchFormChoices, fetchSuggestions } from './suggestions.ts';
 import { ASK } from './slash-commands.ts';
+import type { Address } from '../../ports/chat.ts';
 
 export interface ListenerDeps {
   readonly chatApi: ChatApi;
@@ -101,9 +104,7 @@ async function acknowledge(deps: ListenerDeps, interaction: Interaction): Promis
   if (interaction.isAutocomplete()) {
     const command = interaction.options.getSubcommand(false) ?? '';
     const { name, value } = interaction.options.getFocused(true);
-    // Choices are due within 3 s, so the parent of a thread is taken only from the cache.
-    const { channel, channelId } = interaction;
-    const address = toAddress({ id: channelId, parentId: channel?.isThread() === true ? channel.parentId : null });
+    const address = getCachedAddress(interaction);
     const request = { person: getSender(interaction), command, param: name, typed: value, address };
     await interaction.respond(toAutocompleteChoices(await fetchSuggestions(deps, request)));
     return null;
@@ -115,6 +116,11 @@ async function acknowledge(deps: ListenerDeps, interaction: Interaction): Promis
   if (interaction.isButton()) return handleButtonClick(deps, interaction);
   if (interaction.isModalSubmit()) return handleFormSubmit(deps, interaction);
   return null;
+}
+
+/** Choices and forms are due within 3 s, so the parent of a thread is taken only from the cache. */
+function getCachedAddress({ channel, channelId }: Pick<ButtonInteraction, 'channel' | 'channelId'>): Address {
+  return toAddress({ id: channelId, parentId: channel?.isThread() === true ? channel.parentId : null });
 }
 
 function isFromAcceptedGuild(deps: ListenerDeps, interaction: Interaction): boolean {
@@ -169,6 +175,14 @@ async function handleButtonClick(deps: ListenerDeps, interaction: ButtonInteract
     );
     return null;
   }
+  if (step.kind === 'form') {
+    const request = { person: getSender(interaction), address: getCachedAddress(interaction), token: step.token };
+    const form = await deps.chatApi.loadForm(request);
+    if (form !== null) {
+      await interaction.showModal(buildTextForm(form));
+      return null;
+    }
+  }
   const message = interaction.message.flags.has(MessageFlags.Ephemeral) ? null : interaction.message.id;
   const body = { kind: 'press', token: step.token, message } as const;
   return prepareDispatch(deps, interaction, body, confirmation === null ? 'silent' : 'replace');
@@ -206,6 +220,8 @@ async function handleFormSubmit(deps: ListenerDeps, interaction: ModalSubmitInte
     const args = command === undefined ? {} : toFormArgs(command, fields);
     return prepareDispatch(deps, interaction, { kind: 'fields', command: submission.name, fields: args }, 'defer');
   }
+  if (submission.kind === 'form')
+    return prepareDispatch(deps, interaction, { ...submission, values: toFormValues(fields) }, 'defer');
   const token = submission.kind === 'press' ? submission.token : interaction.customId;
   // If the form was opened from a confirmation prompt, acknowledge by updating that prompt, which removes its button.
   const isFromConfirmation = interaction.isFromMessage() && interaction.message.flags.has(MessageFlags.Ephemeral);

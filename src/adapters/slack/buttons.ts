@@ -9,7 +9,7 @@ import { BUTTON_LIMITS } from './limits.ts';
 import type { Json } from './json.ts';
 import { parseJson } from '../../domain/common/json.ts';
 
-const ACTION_ID = /^(press|ask):\d{1,3}:(.+)$/s;
+const ACTION_ID = /^(press|ask|form):\d{1,3}:(.+)$/s;
 
 export interface RenderedButtons {
   readonly blocks: readonly Json[];
@@ -29,6 +29,7 @@ export function renderButtons(actions: readonly Action[]): RenderedButtons {
 }
 
 function toActionId(action: Action, index: number): string {
+  if (action.opensForm === true) return `form:${index}:${action.token}`;
   return `${action.ask === undefined ? 'press' : 'ask'}:${index}:${action.token}`;
 }
 
@@ -59,13 +60,14 @@ function truncatePrompt(ask: InputPrompt): InputPrompt {
 }
 
 export type ClickedButton =
-  | { readonly kind: 'press'; readonly token: string }
+  | { readonly kind: 'press' | 'form'; readonly token: string }
   | { readonly kind: 'ask'; readonly token: string; readonly ask: InputPrompt };
 
 export function parseButton(actionId: string, value: string | undefined): ClickedButton | null {
   const match = ACTION_ID.exec(actionId);
   const token = match?.[2];
   if (token === undefined) return null;
+  if (match?.[1] === 'form') return { kind: 'form', token };
   return match?.[1] === 'ask' ? { kind: 'ask', token, ask: parsePrompt(value) } : { kind: 'press', token };
 }
 

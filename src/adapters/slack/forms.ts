@@ -1,6 +1,6 @@
 /**
- * Builds Slack modals and parses their submissions. There are two kinds: the form for a command that was entered
- * without arguments, and the text prompt that a button opens.
+ * Builds Slack modals and parses their submissions. There are three kinds: the form for a command that was entered
+ * without arguments, and the text prompt or the prefilled form that a button opens.
  */
 import * as z from 'zod';
 import type { Fields as Given } from '../../app/parser/parse-fields.ts';
@@ -13,9 +13,11 @@ import { toPlainText } from './escape.ts';
 import { getRecord, getString, type Json } from './json.ts';
 import { MODAL_LIMITS } from './limits.ts';
 import { parseJson } from '../../domain/common/json.ts';
+import type { TextForm, TextFormSubmission } from '../../app/inbound/report-form.ts';
 
 export const FORM_CALLBACK_ID = 'lockstep-form';
 export const PROMPT_CALLBACK_ID = 'lockstep-ask';
+export const TEXT_FORM_CALLBACK_ID = 'lockstep-edit';
 const TEXT_FIELD_ID = 'words';
 
 /** Where to reply when a modal is submitted. Stored in the modal's private metadata. */
@@ -58,6 +60,25 @@ export function buildPromptForm(token: string, ask: InputPrompt, { channel, thre
   const label = buildLabel(ask.label, MODAL_LIMITS.label, 'Comment');
   const block = { type: 'input', block_id: TEXT_FIELD_ID, optional: !ask.required, label, element };
   return buildModal(PROMPT_CALLBACK_ID, { channel, thread, token }, ask.title, [block]);
+}
+
+/** The inputs have no `max_length`, with which a client may cut off pasted text. */
+export function buildTextForm({ title, state, inputs }: TextForm, { channel, thread }: FormOrigin): Json {
+  const blocks = inputs.map(({ name, label, hint, value, isMultiline, isRequired }) => ({
+    type: 'input',
+    block_id: name,
+    optional: !isRequired,
+    label: buildLabel(label, MODAL_LIMITS.label, name),
+    hint: buildLabel(hint, MODAL_LIMITS.hint, name),
+    element: {
+      type: 'plain_text_input',
+      action_id: name,
+      multiline: isMultiline,
+      ...(value !== '' && { initial_value: value }),
+    },
+  }));
+  const modal = buildModal(TEXT_FORM_CALLBACK_ID, { channel, thread, state }, title, blocks);
+  return { ...modal, submit: plainTextObject('Save') };
 }
 
 function buildModal(callback: string, metadata: Json, title: string, blocks: readonly Json[]): Json {
@@ -108,6 +129,7 @@ function buildOption({ label, value }: Choice): Json {
 }
 
 export type FormSubmission =
+  | ({ readonly kind: 'form'; readonly origin: FormOrigin } & TextFormSubmission)
   | { readonly kind: 'fields'; readonly origin: FormOrigin; readonly command: string; readonly fields: Given }
   | { readonly kind: 'press'; readonly origin: FormOrigin; readonly token: string; readonly text: string | null };
 
@@ -118,6 +140,7 @@ const METADATA_SCHEMA = z.object({
   thread: OPTIONAL_TEXT,
   token: OPTIONAL_TEXT,
   command: OPTIONAL_TEXT,
+  state: OPTIONAL_TEXT,
 });
 
 /** Parses a submitted modal. Returns null if it is not a Lockstep modal or its command no longer exists. */
@@ -127,6 +150,10 @@ export function parseFormSubmission(view: Json, commands: readonly CommandShape[
   const { channel, thread, token } = metadata;
   const origin = { channel, thread };
   const values = getRecord(getRecord(view, 'state'), 'values');
+  if (view['callback_id'] === TEXT_FORM_CALLBACK_ID) {
+    const texts = Object.keys(values).map((name) => [name, readFieldValue(values, name) ?? ''] as const);
+    return { kind: 'form', origin, state: metadata.state ?? '', values: Object.fromEntries(texts) };
+  }
   if (view['callback_id'] === PROMPT_CALLBACK_ID) {
     return token === null
       ? null

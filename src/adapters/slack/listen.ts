@@ -17,10 +17,13 @@ import {
   PROMPT_CALLBACK_ID,
   buildPromptForm,
   buildCommandForm,
+  buildTextForm,
   findFormCommand,
   FORM_CALLBACK_ID,
   parseFormSubmission,
+  TEXT_FORM_CALLBACK_ID,
   type FormOrigin,
+  type FormSubmission,
 } from './forms.ts';
 import { publishHome } from './home.ts';
 import {
@@ -34,6 +37,7 @@ import {
   type MentionEvent,
   type ShortcutEvent,
   type CommandEvent,
+  type SubmissionEvent,
 } from './parse-events.ts';
 import type { Json } from './json.ts';
 import type { People } from './people.ts';
@@ -140,6 +144,11 @@ export function listen(options: ListenerDeps): Listener {
       if (isOpen || button.ask.required) return;
     }
     const person = await people.find(click.user);
+    if (button.kind === 'form') {
+      const address = { platform: 'slack', channel: click.channel, user: null, thread: click.thread } as const;
+      const form = await chatApi.loadForm({ person, address, token: button.token });
+      if (form !== null && (await openForm(click.triggerId, buildTextForm(form, click)))) return;
+    }
     const refresh = (): Promise<void> => publishHome({ api, log, chatApi }, person);
     const body = { kind: 'press', token: button.token, message: click.messageTs } as const;
     dispatch(click.deliveryId, person, click, body, click.isHome ? refresh : undefined);
@@ -157,16 +166,9 @@ export function listen(options: ListenerDeps): Listener {
     dispatch(shortcut.deliveryId, person, shortcut, { kind: 'note', note: { text, author, permalink, writtenAt } });
   }
 
-  async function handleFormSubmit(payload: unknown): Promise<void> {
-    const submissionEvent = parseSubmissionEvent(payload);
-    const submission = submissionEvent === null ? null : parseFormSubmission(submissionEvent.view, chatApi.commands);
-    if (submissionEvent === null || submission === null) return;
-    const person = await people.find(submissionEvent.user);
-    const body: InboundBody =
-      submission.kind === 'fields'
-        ? { kind: 'fields', command: submission.command, fields: submission.fields }
-        : { kind: 'press', token: submission.token, text: submission.text };
-    dispatch(submissionEvent.deliveryId, person, submission.origin, body);
+  async function handleFormSubmit({ deliveryId, user }: SubmissionEvent, submission: FormSubmission): Promise<void> {
+    const { origin, ...body } = submission;
+    dispatch(deliveryId, await people.find(user), origin, body);
   }
 
   /** Builds a Bolt listener that acknowledges an interaction and then handles it in the background. */
@@ -185,13 +187,21 @@ export function listen(options: ListenerDeps): Listener {
   }
 
   app.command(SLASH_COMMAND, acknowledging(parseCommandEvent, handleCommand));
-  app.action(/^(?:press|ask):/, acknowledging(parseClickEvent, handleButtonClick));
+  app.action(/^(?:press|ask|form):/, acknowledging(parseClickEvent, handleButtonClick));
   app.shortcut(SHORTCUT_CALLBACK_ID, acknowledging(parseShortcutEvent, handleShortcut));
-  app.view(new RegExp(`^(?:${FORM_CALLBACK_ID}|${PROMPT_CALLBACK_ID})$`), async ({ ack, body }) => {
-    if (options.detached.aborted) return;
-    await ack();
-    runInBackground(() => handleFormSubmit(body));
-  });
+  app.view(
+    new RegExp(`^(?:${FORM_CALLBACK_ID}|${PROMPT_CALLBACK_ID}|${TEXT_FORM_CALLBACK_ID})$`),
+    async ({ ack, body }) => {
+      if (options.detached.aborted) return;
+      const event = parseSubmissionEvent(body);
+      const submission = event === null ? null : parseFormSubmission(event.view, chatApi.commands);
+      const errors = submission?.kind === 'form' ? chatApi.checkForm(submission) : {};
+      // This acknowledgment keeps the modal open.
+      if (Object.keys(errors).length > 0) return ack({ response_action: 'errors', errors });
+      await ack();
+      if (event !== null && submission !== null) runInBackground(() => handleFormSubmit(event, submission));
+    },
+  );
   // The SDK acknowledges Events API events, such as mentions, before the listener runs, so they must be handled even
   // during shutdown.
   app.event('app_mention', ({ body }) => {

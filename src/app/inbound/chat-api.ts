@@ -8,6 +8,7 @@ import type { Address, ChatPort } from '../../ports/chat.ts';
 import type { DoctorCheck } from '../context/deps.ts';
 import type { HandleInbound } from './inbound.ts';
 import type { Command } from '../parser/command-definition.ts';
+import type { TextForm, TextFormSubmission } from './report-form.ts';
 
 /** A command without its handler and its line in the help. */
 export type CommandShape = Omit<Command, 'run' | 'help'>;
@@ -43,6 +44,17 @@ export interface ChatApi {
    * enough to call on every keystroke.
    */
   suggest(request: SuggestRequest): Promise<readonly Choice[]>;
+  /**
+   * Returns the form of a button with `opensForm`, or null if the user may not open it. Contacts no member, because a form
+   * must open within 3 s of the click.
+   */
+  loadForm(request: {
+    readonly person: Person;
+    readonly address: Address;
+    readonly token: string;
+  }): Promise<TextForm | null>;
+  /** Returns errors by the name of the input, for a platform that can show them while the form stays open. */
+  checkForm(submission: TextFormSubmission): Readonly<Record<string, string>>;
   /** Renders the user's home page, with the last known state of the clusters and the pending approvals. */
   home(person: Person): Promise<Message>;
 }

@@ -21,13 +21,14 @@ import { editDistance } from '../../domain/common/edit-distance.ts';
 import { includesCluster } from '../context/place.ts';
 import { resolvePlace } from '../routing/resolve-place.ts';
 import { loadRecord } from '../problems/stored-record.ts';
+import { checkReportForm, loadReportForm } from './report-form.ts';
 
 /** Discord's limit on autocomplete choices, which `ChatApi` adopts. */
 const MAX_CHOICES = 25;
 const MAX_LABEL_LENGTH = 100;
 const MAX_RUNS = 100;
 
-type ChatApiDeps = Pick<AppDeps, 'store' | 'clusters' | 'clock' | 'log' | 'tokenKey'>;
+type ChatApiDeps = Pick<AppDeps, 'store' | 'clusters' | 'clock' | 'log' | 'tokenKey' | 'codeVersion'>;
 
 export function createChatApi(deps: ChatApiDeps, commands: readonly Command[], handle: HandleInbound): ChatApi {
   return {
@@ -41,6 +42,8 @@ export function createChatApi(deps: ChatApiDeps, commands: readonly Command[], h
       const all = await listChoices(deps, commands, param.type, { ...request, person });
       return rankChoices(all, request.typed).slice(0, MAX_CHOICES);
     },
+    loadForm: ({ person, address, token }) => loadReportForm(deps, { ...person, channel: address.channel }, token),
+    checkForm: checkReportForm,
     home: (person) => renderHome(deps, person),
   };
 }

@@ -27,6 +27,9 @@ import { resolvePlace } from '../routing/resolve-place.ts';
 import { listTargetClusters, listTargetNames } from './command-targets.ts';
 import { bindThreads, findThreadRefusal } from './command-threads.ts';
 import { listMentioned, prepareText, prepareValues } from './typed-text.ts';
+import { submitReportForm, type TextFormSubmission } from './report-form.ts';
+import { findReportTextInFields, findReportTextInLine, returnUnsavedText } from './unsaved-text.ts';
+import { formatLabeledFields } from '../../messages/answers/report-form.ts';
 
 export interface Inbound {
   /** The platform's ID for this event. A redelivery has the same ID. */
@@ -52,6 +55,8 @@ export interface Inbound {
          */
         readonly message?: string | null;
       }
+    /** A submitted form that `ChatApi.loadForm` has returned. */
+    | ({ readonly kind: 'form' } & TextFormSubmission)
     | { readonly kind: 'note'; readonly note: ChatNote };
   /** Fires when the user stops waiting for the reply. */
   readonly detached: AbortSignal;
@@ -84,11 +89,18 @@ export function createInbound(deps: AppDeps, commands: readonly Command[]): Hand
       trackRun: (run) => runs.add(run),
       parentMessage: getButtonMessageId(received),
     });
+    let unsavedText = findReportText(received.body);
+    const confirmSaved = (): void => {
+      unsavedText = null;
+    };
     try {
       const inbound = await expandCommandButton(deps, received);
       const claim = await claimDelivery(deps, inbound);
-      if (claim === 'seen') return outcome('duplicate');
-      const ctx = { ...base, place: await resolveInboundPlace(base, inbound) };
+      if (claim === 'seen') {
+        unsavedText = null;
+        return outcome('duplicate');
+      }
+      const ctx = { ...base, confirmSaved, place: await resolveInboundPlace(base, inbound) };
       if (claim !== 'new') {
         await handleWithFullDisk(ctx, commands, inbound, claim);
         return outcome('handled');
@@ -105,6 +117,10 @@ export function createInbound(deps: AppDeps, commands: readonly Command[]): Hand
         await addChatNote(ctx, { ...inbound.body.note, text: await prepareText(ctx, inbound.body.note.text) });
         return outcome('handled');
       }
+      if (inbound.body.kind === 'form') {
+        await submitReportForm(ctx, inbound.body);
+        return outcome('handled');
+      }
       const parsed = parseCommand(ctx, commands, inbound.body);
       if (!(await enforceRateLimit(ctx, inbound.body, parsed, rateLimiter))) return outcome('handled');
       const background = await handleCommand(ctx, parsed, inbound);
@@ -112,8 +128,16 @@ export function createInbound(deps: AppDeps, commands: readonly Command[]): Hand
     } catch (error) {
       await reportException(base, error);
       return outcome('threw');
+    } finally {
+      if (unsavedText !== null) await returnUnsavedText(base, unsavedText);
     }
   };
+}
+
+function findReportText(body: Inbound['body']): string | null {
+  if (body.kind === 'form') return formatLabeledFields(body.values);
+  if (body.kind === 'line') return findReportTextInLine(body.text);
+  return body.kind === 'fields' ? findReportTextInFields(body.command, body.fields) : null;
 }
 
 async function resolveInboundPlace(

@@ -14,6 +14,7 @@ import type { WatchDeps } from './watch-deps.ts';
 import { watchOnce, type CachedWatchState } from './watch-once.ts';
 import { remindOfAlert, remindOfPausedRun } from './reminders.ts';
 import { findWatchState } from '../problems/stored-notices.ts';
+import { remindOfDraftReports } from './report-reminder.ts';
 
 export interface WatchOptions {
   /** Called when a probe starts, with its delay relative to the schedule. */
@@ -194,6 +195,7 @@ async function remind(
   await Promise.all([
     remindOfPausedRun(deps, cluster),
     repeatsAlerts ? remindOfAlert(deps, cluster) : null,
+    remindOfDraftReports(deps, cluster),
     dropExpiredMute(deps, cluster.name),
   ]).catch((cause: unknown) =>
     deps.log.error('failed to update reminders and mutes', { cluster: cluster.name }, cause),

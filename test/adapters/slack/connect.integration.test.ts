@@ -19,6 +19,8 @@ const CHAT_API: ChatApi = {
   commands: [RECOVER],
   handle: () => Promise.resolve({ kind: 'handled', runs: [], background: false }),
   suggest: () => Promise.resolve([]),
+  loadForm: () => Promise.resolve(null),
+  checkForm: () => ({}),
   home: () => Promise.resolve(HOME),
 };
 

@@ -120,6 +120,8 @@ function createFakeApp(fixture: SlackFixture, home: Message): ChatApi {
       return { kind: 'handled', runs: [], background: false };
     },
     suggest: () => Promise.resolve([{ label: 'prod (Rack A)', value: 'prod' }]),
+    loadForm: () => Promise.resolve(null),
+    checkForm: () => ({}),
     home: () => Promise.resolve(home),
   };
 }

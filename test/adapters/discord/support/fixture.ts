@@ -74,6 +74,8 @@ export async function startDiscordFixture(options: DiscordFixtureOptions = {}): 
       return { kind: 'handled', runs: [], background: false };
     },
     suggest: options.suggest ?? (() => Promise.resolve([])),
+    loadForm: () => Promise.resolve(null),
+    checkForm: () => ({}),
     home: () => Promise.resolve(message('home', 'info', [])),
   };
   if (options.start !== false) {
