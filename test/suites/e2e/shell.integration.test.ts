@@ -42,6 +42,34 @@ describe.skipIf(process.platform !== 'linux')('commands at the shell', () => {
     expect((await service.ended).stderr).toMatch(warning);
   });
 
+  test('incident report saves its options, with a line for each follow-up', async () => {
+    const cluster = await openSimulatedConsole('restricted', 'healthy');
+    await startService(cluster);
+    const incident = (...args: readonly string[]) =>
+      run(['incident', ...args, '--data', cluster.dataDir, '--as', 'alice']);
+    await incident('open', 'rehearsal', 'power loss');
+    await incident('resolve');
+    const cause = 'The rack\'s "A" strip tripped.\nWhy?';
+    const saved = await incident(
+      'report',
+      '--cause',
+      cause,
+      '--follow-up',
+      'Ada: label it',
+      '--follow-up=- test',
+      '--json',
+    );
+    const followUps = [
+      { text: 'label it', owner: 'Ada' },
+      { text: 'test', owner: null },
+    ];
+    expect([saved.code, JSON.parse(saved.stdout).results]).toMatchObject([0, [{ cause, followUps }]]);
+    expect((await incident('report')).stdout).toContain('label it (@Ada)');
+    const refused = await incident('report', '--title', 'word '.repeat(50));
+    expect(refused.code).toBe(2);
+    expect(refused.stdout + refused.stderr).toContain('word word');
+  });
+
   test('the console uses the service that LOCKSTEP_DATA names, and never the simulator in its place', async () => {
     const cluster = await openSimulatedConsole('restricted', 'healthy');
     const service = await startService(cluster);

@@ -88,10 +88,10 @@ function fillView(view: SlackView, values: Readonly<Record<string, string>>): Js
     const key = blockId in values ? blockId : label;
     const value = values[key];
     unused.delete(key);
-    if (value === undefined && input['optional'] !== true && element['initial_option'] === undefined) {
+    const initial = asText(asJson(element['initial_option'])['value']) || asText(element['initial_value']);
+    if (value === undefined && input['optional'] !== true && initial === '') {
       throw new Error(`Slack would not submit: "${label}" is required`);
     }
-    const initial = asText(asJson(element['initial_option'])['value']) || asText(element['initial_value']);
     const empty = {
       type: element['type'],
       ...(element['type'] === 'plain_text_input' ? { value: null } : { selected_option: null }),

@@ -4,7 +4,7 @@ import type { Tone } from '../../../src/chat/message.ts';
 /** The first pattern that matches a sample's ID gives its tone. */
 const TONES: readonly (readonly [RegExp, Tone])[] = [
   [/^(?:status-in-step|check-safe|doctor-well|ok-to-stop-safe|home-calm|run-detail|run-line)$/, 'good'],
-  [/^incident-resolved$/, 'good'],
+  [/^(?:incident-resolved|report-saved)$/, 'good'],
   [/^procedure-unblock-dead-row-succeeded$/, 'warning'],
   [/-succeeded$/, 'good'],
   [/-(?:paused|paused-detail|failed|unsafe)$/, 'danger'],

@@ -10,6 +10,7 @@ const GROUP = 'Incidents';
 export async function buildIncidentSamples(platform: ChatPlatform): Promise<readonly CardSample[]> {
   return [
     ...(await lifecycleSamples(platform)),
+    ...(await reportSamples(platform)),
     ...(await recoverySamples(platform)),
     ...(await homeSamples(platform)),
     ...(await hostileSamples(platform)),
@@ -51,6 +52,34 @@ async function lifecycleSamples(platform: ChatPlatform): Promise<readonly CardSa
       { id: 'incidents', group: GROUP, title: 'Incident list', views: ['incidentsMessage'] },
       await listIncidents(stage),
       hasData('incidents'),
+    ),
+  ];
+}
+
+async function reportSamples(platform: ChatPlatform): Promise<readonly CardSample[]> {
+  const stage = createStage({ platform, observation: downgradedAll() });
+  await stage.say('ada', 'incident open prod Customers cannot start containers');
+  await stage.say('ada', 'incident resolve "We corrected the recorded API extension count."');
+  const shown = await stage.say('ada', 'incident report');
+  const line = 'incident report --cause "The LTS channel was rolled back." --follow-up "Hold refreshes (@Ben)"';
+  const saved = await stage.say('ada', line);
+  const refused = await stage.say(
+    'ada',
+    `incident report --title "${'Customers cannot start containers. '.repeat(6)}"`,
+  );
+  const sample = (id: string, title: string, view: string) => ({ id, group: GROUP, title, views: [view] });
+  return [
+    pickSample(sample('report-text', "A report's text", 'reportTextMessage'), shown, hasData('incident')),
+    pickSample(sample('report-saved', 'Reply to a save', 'reportSavedMessage'), saved, hasData('incident')),
+    pickSample(
+      sample('report-posted', 'The saved report in the thread', 'eventMessage'),
+      saved,
+      ({ rendered }) => rendered.files !== undefined,
+    ),
+    pickSample(
+      sample('report-unsaved', 'Text that was not saved', 'unsavedTextMessage'),
+      refused,
+      ({ rendered }) => rendered.data === null,
     ),
   ];
 }
