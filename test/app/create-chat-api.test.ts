@@ -39,7 +39,7 @@ test('suggests the clusters, runs and incidents that the user may view, best mat
 });
 
 test('suggests enum values and commands by prefix, then by substring, then by similar spelling', async () => {
-  expect(await values('incident', 'act', 're')).toEqual(['resolve', 'reopen']);
+  expect(await values('incident', 'act', 're')).toEqual(['resolve', 'reopen', 'report']);
   expect(await values('help', 'command', 'statsu')).toContain('status');
   expect(await values('help', 'command', 're')).toEqual(expect.arrayContaining(['recover', 'reject', 'resume']));
   expect((await values('recover', 'strategy', '')).length).toBeGreaterThan(3);

@@ -7,7 +7,7 @@ import type { ClusterName, IncidentId, RunId } from '../common/ids.ts';
 import type { IncidentEvent } from '../timeline/event-payloads.ts';
 import type { Platform } from '../common/person.ts';
 import { TIMELINE_KINDS, type UnrenderedEntry } from '../timeline/timeline.ts';
-import type { StoredWriteUp } from './write-up.ts';
+import type { WriteUp } from './write-up.ts';
 
 export const INCIDENT_STATES = ['open', 'acknowledged', 'mitigated', 'resolved'] as const;
 export type IncidentState = (typeof INCIDENT_STATES)[number];
@@ -41,6 +41,12 @@ interface IncidentLocation {
   readonly platform: Platform;
   readonly channel: string;
   readonly thread: string | null;
+}
+
+/** The incident has the title and the summary itself, because other commands set them too. */
+interface StoredWriteUp extends Pick<WriteUp, 'cause' | 'followUps'> {
+  /** Null while the report is a draft. */
+  readonly saved: Attribution | null;
 }
 
 export interface NewIncident {

@@ -1,6 +1,5 @@
 /** The part of an incident's report that a person writes. All of it is untrusted text. */
 import { isByLockstep, type TimelineEntry } from '../timeline/timeline.ts';
-import type { Attribution } from './incident.ts';
 
 export interface FollowUp {
   readonly text: string;
@@ -13,12 +12,6 @@ export interface WriteUp {
   readonly summary: string;
   readonly cause: string;
   readonly followUps: readonly FollowUp[];
-}
-
-/** The incident has the title and the summary itself, because other commands set them too. */
-export interface StoredWriteUp extends Pick<WriteUp, 'cause' | 'followUps'> {
-  /** Null while the report is a draft. */
-  readonly saved: Attribution | null;
 }
 
 export const WRITE_UP_FIELDS = ['title', 'summary', 'cause', 'followUps'] as const;

@@ -26,6 +26,7 @@ import { computePlanDigest } from '../../../src/domain/plan/digest.ts';
 import { ADDRESS, anEntry, T0 } from '../../support/contract/store-fixtures.ts';
 import { makeTemporaryDirectory, type TemporaryDirectory } from '../../support/system/temporary-directory.ts';
 import { SNAP_LXD } from '../../../src/domain/observation/packaging.ts';
+import { META_KEYS } from '../../../src/ports/meta-keys.ts';
 
 const FIXTURES = fileURLToPath(new URL('../../fixtures/data', import.meta.url));
 
@@ -105,7 +106,7 @@ describe.each(readdirSync(FIXTURES).map((name) => Number(name.replace('format-',
     const before = tables.map((table) => readTable(table, null));
     const readOtherMeta = () =>
       (readTable('meta', null).rows as { key: string }[]).filter(
-        ({ key }) => !/^(?:findings|members|problems|watch):/.test(key),
+        ({ key }) => !/^(?:findings|members|problems|watch):/.test(key) && key !== META_KEYS.reportRemindersAfter,
       );
     const meta = readOtherMeta();
     await open().close();
@@ -113,6 +114,14 @@ describe.each(readdirSync(FIXTURES).map((name) => Number(name.replace('format-',
     expect(tables.map((table, at) => readTable(table, before[at]?.columns ?? null))).toEqual(before);
     const all = [...before.map(({ rows }) => rows), meta];
     expect(all.filter((rows) => Array.isArray(rows) && rows.length > 0).length).toBeGreaterThan(6);
+  });
+
+  test('exempts the resolved incidents from the reminder of their report', async () => {
+    unpack(format);
+    const store = open();
+    const resolved = (await store.listIncidents({})).flatMap((incident) => incident.resolved?.at ?? []);
+    expect(Number(await store.getMeta(META_KEYS.reportRemindersAfter))).toBe(Math.max(0, ...resolved));
+    await store.close();
   });
 
   test('preserves the problems and the downtime, whether it is read, restored or opened', async () => {

@@ -182,7 +182,7 @@ test('a repair that awaits approval ends with its outage', async () => {
   await team.watch(1);
   expect(listCalls(await team.watch(18))).toEqual([]);
   expect((await findRun(team)).state).toBe('stale');
-  expect(listLabels(card)).toEqual(['Report', 'Timeline']);
+  expect(listLabels(card)).toEqual(['Report', 'Timeline', 'Edit report']);
 });
 
 test('a scheduled plan that is made again keeps its start time', async () => {
