@@ -134,7 +134,7 @@ describe.each(['slack', 'discord'] as const)('the form in %s', (platform) => {
   }
 
   function readFiles(name: RegExp): readonly string[] {
-    return client.listFiles().flatMap((file) => (name.test(file.name) ? new TextDecoder().decode(file.bytes!) : []));
+    return client.listFiles().flatMap((file) => (name.test(file.name) ? new TextDecoder().decode(file.bytes) : []));
   }
 
   beforeEach(async () => {
