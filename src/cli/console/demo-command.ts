@@ -15,7 +15,7 @@ import type { Style } from '../../adapters/console/style.ts';
 import { createClock } from '../../adapters/system/clock.ts';
 import { getOsUser } from '../../adapters/system/process-identity.ts';
 import { createTimers } from '../../adapters/system/timers.ts';
-import { renderExportFile, loadReportSubject } from '../../app/incident/timeline-export.ts';
+import { loadIncidentSubject, loadReportSubject, renderExportFile } from '../../app/incident/timeline-export.ts';
 import type { Lockstep } from '../../bootstrap.ts';
 import { isAttended } from '../../config/terminal.ts';
 import { getErrorMessage } from '../../domain/common/errors.ts';
@@ -246,12 +246,11 @@ async function exportTimeline({ store, deps }: Lockstep, name: string, dir: stri
   const entries = await store.listTimeline({ cluster });
   const [incident] = await store.listIncidents({ cluster, limit: 1 });
   const whole = { kind: 'cluster', name, cluster, incident: null, entries } as const;
-  const ofIncident =
-    incident === undefined ? whole : ({ ...whole, kind: 'incident', name: incident.id, incident } as const);
   mkdirSync(dir, { recursive: true, mode: 0o700 });
   const pathOf = (format: string): string => join(dir, `timeline-${name}.${format}`);
   for (const format of REPORT_FORMATS) {
-    const subject = await loadReportSubject(deps, format === 'html' ? ofIncident : whole);
+    const isOfIncident = format === 'html' && incident !== undefined;
+    const subject = await (isOfIncident ? loadIncidentSubject(deps, incident) : loadReportSubject(deps, whole));
     const file = await renderExportFile(deps, subject, format);
     if (file.ok) writeFileSync(pathOf(format), file.value.bytes, { mode: 0o600 });
   }

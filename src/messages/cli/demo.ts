@@ -50,12 +50,13 @@ export const DEMO_CHAPTERS: readonly DemoChapter[] = [
     title: 'Confirm the recovery',
     narration: 'Lockstep probes every member again, and Alice resolves the incident that her request opened.',
     person: 'alice',
-    lines: [`status ${DEMO_CLUSTER}`, 'incident resolve "the API is back"'],
+    lines: [`status ${DEMO_CLUSTER}`, 'incident resolve'],
   },
   {
-    title: 'Read who did what',
+    title: 'Write the report',
+    narration: 'Lockstep has recorded who did what, and has drafted the summary and the cause. Alice adds a follow-up.',
     person: 'alice',
-    lines: ['timeline incident'],
+    lines: ['timeline incident', 'incident report --follow-up "Rehearse rollbacks on staging (@Bob)"'],
   },
 ];
 

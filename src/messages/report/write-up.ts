@@ -103,7 +103,7 @@ function draftCause(subject: ReportSubject, incident: Incident): string {
 /** The findings that name their own cause. Any other is quoted with its time, because its title is in the present tense. */
 const EXPLANATIONS: Readonly<Partial<Record<ProblemKind, string>>> = {
   'stale-counter':
-    'The cluster database still recorded the API extensions of a newer version, so the daemons refused to start.',
+    'After the downgrade, the cluster database still recorded the API extensions of the newer version, so the daemons refused to start.',
   'schema-newer': 'A newer version had migrated the cluster database, which the older daemons could not read.',
 };
 

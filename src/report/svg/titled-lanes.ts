@@ -50,32 +50,39 @@ export function buildProblemLanes(subject: ReportSubject): TitledLanes {
   );
 }
 
-/** The lanes have the durations of the table. Instances of different members were affected at different times. */
+/** The lanes have the durations of the table. Instances share one only if they were affected at the same time. */
 export function buildInstanceLanes(subject: ReportSubject): TitledLanes {
   if (subject.incident === null && subject.run === null) return selectLanes([]);
   const downtimes = listDowntimes(subject.record.instances, subject.knownUntil).filter(({ spans }) => spans.length > 0);
   const toKey = (downtime: InstanceDowntime): string =>
-    `${downtime.spans[0]?.member} ${formatRoundedRange(getPossibleDowntime(downtime))}`;
+    `${downtime.spans[0]?.after} ${formatRoundedRange(getPossibleDowntime(downtime))}`;
   return selectLanes([
     ...listStorageFailures(subject).map(({ users, effect, rows }) => ({
       title: `${capitalize(users)} ${effect}`,
       bars: toBars(rows, subject),
       isMild: false,
     })),
-    ...groupDowntimes(downtimes, toKey).map(buildInstanceLane),
+    ...groupDowntimes(downtimes, toKey).map((group) => buildInstanceLane(group, subject)),
   ]);
 }
 
-function buildInstanceLane(group: DowntimeGroup): TitledLane {
+function buildInstanceLane(group: DowntimeGroup, { range }: ReportSubject): TitledLane {
   const { condition } = group[0];
   const names = formatInstanceNames(toInstanceGroup(group.map(({ name }) => toInstanceLabel(name))));
   return {
     title: `${names} ${formatPastCondition(condition, group.length)}`,
-    bars: group.flatMap(({ spans }) =>
-      spans.map((span) => (condition === 'unknown' ? { ...span, until: span.from } : span)),
-    ),
+    bars: group.flatMap((downtime) => toInstanceBars(downtime, range?.to ?? 0)),
     isMild: condition === 'unmanaged',
   };
+}
+
+/** An instance that was not seen running again may have been affected until the end. */
+function toInstanceBars({ condition, isOngoing, spans }: InstanceDowntime, end: number): readonly Bar[] {
+  return spans.map((span) => ({
+    ...span,
+    ...(condition === 'unknown' && { until: span.from }),
+    ...(isOngoing && span === spans.at(-1) && { to: Math.max(span.to, end) }),
+  }));
 }
 
 function toBars(rows: readonly ProblemRow[], { knownUntil }: ReportSubject): readonly Bar[] {

@@ -56,10 +56,18 @@ async function showTwoFaults(team) {
   await team.watch(20);
   repairHost(prod, prod.member('m2'));
   await team.watch(5);
-  await team.type('Ada', 'incident resolve "PSU replaced in m2"');
+  const fields = [
+    '--title "A failed power supply took m2 down"',
+    '--summary "Two instances were down until we replaced the power supply of m2. Meanwhile LXD crashed on m3, so the cluster could not be managed for a few minutes."',
+    '--cause "m2 has only one power supply. The crash on m3 is not explained yet."',
+    '--follow-up "Fit second power supplies (@Ben)" --follow-up "Find out why LXD crashed on m3 (@Ada)"',
+  ];
+  await team.type('Ada', `incident report ${fields.join(' ')}`);
   const [incident] = await team.listIncidents();
   // The manual's own headings stay the only ones on its page.
-  const summary = readSummary(await team.readReport(incident)).replaceAll(/^#+ (.*)/gm, '**$1**');
+  const summary = readSummary(await team.readReport(incident))
+    .split('\n\n## Events')[0]
+    .replaceAll(/^#+ (.*)/gm, '**$1**');
   const quoted = summary.split('\n').map((line) => `> ${line}`.trim());
   return {
     alert: formatExample(alert, reminder),
