@@ -4,7 +4,7 @@ import { getFindingTraits } from '../domain/finding/finding-kinds.ts';
 import {
   type Advice,
   findRequest,
-  repairsInfrastructure,
+  isNeededByRun,
   type RemediationStep,
   unblocksRuns,
 } from '../domain/remediation/remediation-step.ts';
@@ -112,7 +112,7 @@ function isExecuting({ isPaused, waitsFor }: ActiveRun): boolean {
  * could also make a waiting plan stale. A paused run keeps such advice, because it waits for the operator to fix something.
  */
 function waitsForRun(step: RemediationStep, run: ActiveRun): boolean {
-  if (step.action === 'stop-instance-copy' || repairsInfrastructure(step, run)) return false;
+  if (step.action === 'stop-instance-copy' || isNeededByRun(step, run)) return false;
   if (step.action === 'follow-run' && step.findings.every(({ kind }) => kind === 'work-undone')) return true;
   if (isExecuting(run)) return !step.findings.some(({ kind }) => getFindingTraits(kind).watch === 'urgent');
   if (findRequest(step) === null || step.lockstep.role === 'last-resort' || !step.isReady) return false;

@@ -1,4 +1,4 @@
-/** What the next person on an incident needs: who leads it, the latest note, and the run that came before it. */
+/** What the next person on an incident needs: who leads it, the latest note, and the run that may have caused it. */
 import * as z from 'zod';
 import { parseJson } from '../../domain/common/json.ts';
 import type { Incident } from '../../domain/incident/incident.ts';
@@ -29,10 +29,11 @@ export async function findLatestNote(store: Store, { id }: Incident): Promise<Ti
 const MAX_RUN_AGE_MS = 2 * HOUR_MS;
 const RECENT_RUNS = 10;
 
-export async function findPrecedingRun(store: Store, { cluster, opened }: Incident): Promise<Run | undefined> {
+/** Returns the run during which the incident was opened or, without one, the last run shortly before. */
+export async function findRelatedRun(store: Store, { cluster, opened }: Incident): Promise<Run | undefined> {
   const runs = await store.listRuns({ cluster, limit: RECENT_RUNS });
   return runs
-    .filter(({ startedAt, endedAt }) => startedAt !== null && endedAt !== null && endedAt <= opened.at)
-    .toSorted((a, b) => (b.endedAt ?? 0) - (a.endedAt ?? 0))
-    .find(({ endedAt }) => opened.at - (endedAt ?? 0) <= MAX_RUN_AGE_MS);
+    .filter(({ startedAt }) => startedAt !== null && startedAt <= opened.at)
+    .toSorted((a, b) => (b.startedAt ?? 0) - (a.startedAt ?? 0))
+    .find(({ endedAt }) => endedAt === null || opened.at - endedAt <= MAX_RUN_AGE_MS);
 }

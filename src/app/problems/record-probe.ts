@@ -41,6 +41,7 @@ import { findHeadline } from '../../messages/cards/headline.ts';
 import { listSightings } from '../../domain/problems/sightings.ts';
 import { chooseIncidentTitle } from '../../domain/incident/problem-rows.ts';
 import { buildReportedTriage } from '../../advice/adapt-advice.ts';
+import { toActiveRun } from '../../domain/run/run.ts';
 import { findNextAction } from './next-action.ts';
 
 type RecordingDeps = Pick<AppDeps, 'store' | 'clock' | 'releases' | 'metrics'> & Partial<Pick<AppDeps, 'outbox'>>;
@@ -115,8 +116,10 @@ async function recordChanges(
     ...revisionEntries(cluster.name, members, states, names),
     ...buildImpactEntries(interval, before, record),
   ];
-  const reported = buildReportedTriage({ cluster, observation, diagnosis, releases: deps.releases }, null);
+  const snapshot = { cluster, observation, diagnosis, releases: deps.releases };
+  const reported = buildReportedTriage(snapshot, null);
   const run = await store.findActiveRun(cluster.name);
+  const started = run?.state === 'paused' || run?.state === 'running' ? toActiveRun(run) : null;
   const announced = listAnnounced(reported, record, getRunScope(run === null ? [] : [run], observation.startedAt));
   const probe = { before, record, ended, observation, announced, formatCutOff };
   const tracked = open && (await trackIncident(store, open, { ...probe, sightings: listSightings(diagnosis) }));
@@ -124,7 +127,7 @@ async function recordChanges(
     record,
     members: states,
     headline: findHeadline(reported),
-    next: findNextAction(cluster.name, reported, run),
+    next: findNextAction(cluster.name, started === null ? reported : buildReportedTriage(snapshot, started), started),
   };
   const { hasChanged } = await saveRecord(deps, cluster.name, stored, entries, tracked?.writes);
   const incident = tracked && (await updateTitle(deps, tracked.incident, names.length));

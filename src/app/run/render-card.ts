@@ -29,8 +29,8 @@ import type { CardPresenter } from '../../ports/card-presenter.ts';
 import type { RenderedMessage } from '../../ports/chat.ts';
 import { buildCommandActions, getCommandLabel, type CommandButton } from '../button-tokens/command-button.ts';
 import { findCluster } from '../context/cluster-lookup.ts';
-import { findLatestNote, findPrecedingRun } from '../incident/handover.ts';
 import { buildEditReportActions, buildIncidentAction, listStateButtons } from '../incident/incident-actions.ts';
+import { findLatestNote, findRelatedRun } from '../incident/handover.ts';
 import { findUnansweredCall } from '../incident/unanswered-call.ts';
 import { getApprovalScope, loadApprovalValidity } from './approvers.ts';
 import { getApproverMentions, loadIncidentMentions } from './mentions.ts';
@@ -198,6 +198,7 @@ async function loadIncidentView(deps: RenderDeps, incident: Incident, platform: 
   // A console prints the run's own approval card directly below.
   const isRepeated = platform === 'console' && run !== null && isPending(run);
   const plan = run === null || isRepeated ? null : await findPlanView(deps, run, platform);
+  const related = await findRelatedRun(store, incident);
   const hasAlert = listOpenProblems(owned).some(({ wasAlert }) => wasAlert);
   const actions =
     run === null
@@ -210,7 +211,7 @@ async function loadIncidentView(deps: RenderDeps, incident: Incident, platform: 
     impact: probe === null ? null : summarizeImpact(record),
     next: next && { ...next, button: describeButton(next) },
     latestNote: await findLatestNote(store, incident),
-    precededBy: await findPrecedingRun(store, incident),
+    related: related && { run: related, affected: record.instances },
     shared: outage?.lead === incident.cluster && listOpenProblems(owned).every(isOnlyLossOfSight) ? outage : undefined,
     owned,
     runs: incident.state === 'resolved' ? await loadRuns(store, [], incident.runs) : [],

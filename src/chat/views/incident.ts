@@ -17,13 +17,13 @@ import type { Action, Block, Message, Tone } from '../message.ts';
 import { clockTime, isoTime } from '../../text/time.ts';
 import type { Headline } from '../../messages/cards/headline.ts';
 import { listProblemLines, omitNamedInstances, type ProblemText } from '../../messages/cards/problem-lines.ts';
-import { toProblemKey } from '../../domain/observation/known-problems.ts';
+import { type AffectedInstance, toProblemKey } from '../../domain/observation/known-problems.ts';
 import { FLAPPING_STARTS } from '../../domain/watch/notice-lifecycle.ts';
 import { approvalCardBlocks, getPlanTone, type PlanView } from './plan.ts';
 import { formatRunHeadline } from '../../messages/cards/run.ts';
 import { nowBlock } from './remediation.ts';
 import { progressBlocks, getRunTone } from './run.ts';
-import { formatIncidentsTitle, INCIDENT_CARD } from '../../messages/cards/incident.ts';
+import { formatIncidentsTitle, formatRelatedRun, INCIDENT_CARD } from '../../messages/cards/incident.ts';
 import { SHARED_OUTAGE } from '../../messages/shared-outage.ts';
 import { formatLaterSteps, formatStepWithButton, type StepButton } from '../../messages/remediation-steps.ts';
 import { MINUTE_MS } from '../../domain/time/units.ts';
@@ -85,8 +85,8 @@ export interface IncidentView {
   /** The titles of the steps that `status` would show. */
   readonly next?: NextSteps | undefined;
   readonly latestNote?: TimelineEntry | undefined;
-  /** The run that ended shortly before the incident opened. */
-  readonly precededBy?: Run | undefined;
+  /** The run during or shortly after which the incident opened, and the instances that it may have moved. */
+  readonly related?: { readonly run: Run; readonly affected: readonly AffectedInstance[] } | undefined;
   /** Set while the incident stands for several clusters. */
   readonly shared?: SharedOutage | undefined;
   /** The affected instances at the last probe, or null if that is outdated. */
@@ -139,10 +139,10 @@ function sharedOutageMessage(view: IncidentView, outage: SharedOutage): Message 
 }
 
 /** The note stays beside a plan, because it may warn against it. */
-function handoverBlocks({ incident, run, precededBy, latestNote }: IncidentView): readonly Block[] {
+function handoverBlocks({ incident, run, related, latestNote }: IncidentView): readonly Block[] {
   if (incident.state === 'resolved') return [];
   return [
-    ...(precededBy === undefined || run !== null ? [] : [text(INCIDENT_CARD.precededBy(precededBy, incident))]),
+    ...(related === undefined || run !== null ? [] : [text(formatRelatedRun(related.run, incident, related.affected))]),
     ...(latestNote === undefined ? [] : [text(INCIDENT_CARD.note(latestNote))]),
   ];
 }

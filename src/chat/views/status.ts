@@ -217,7 +217,7 @@ function memberTableBlocks(diagnosis: Diagnosis, { stated }: FindingList): reado
   return isPlain ? [] : [table(rows[0]?.map(() => '') ?? [], rows)];
 }
 
-/** Says what to do now. An active run comes first, because it keeps any other from being planned. */
+/** Says what to do now. An active run keeps any other from being planned, so it comes first unless it needs a repair. */
 export function adviceBlocks(
   { findings, remediation }: Triage,
   run: ActiveRun | null,
@@ -228,7 +228,8 @@ export function adviceBlocks(
   const hasStarted = run.isPaused || run.waitsFor === undefined;
   const steps = remediation.filter((step) => (hasStarted ? cannotWaitForRun(step, run) : !step.isOptional));
   const advice = steps[0]?.action === 'follow-run' ? [] : remediationSummaryBlocks(steps, pkg);
-  return run.isPaused && advice.length === 0 ? [nowBlock(formatActiveRun(run))] : [activeRunBlock(run), ...advice];
+  if (run.isPaused && advice.length === 0) return [nowBlock(formatActiveRun(run))];
+  return hasStarted ? [...advice, activeRunBlock(run)] : [activeRunBlock(run), ...advice];
 }
 
 function activeRunBlock(run: ActiveRun): Block {

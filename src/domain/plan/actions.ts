@@ -7,6 +7,8 @@ export interface ActiveRun {
   readonly id: RunId;
   readonly strategy: RunType;
   readonly isPaused: boolean;
+  /** The members that it has taken down, and that are not back yet. */
+  readonly interrupted?: readonly MemberName[];
   readonly isDowngrade?: true;
   /** Set on a paused run that a retry would not continue. */
   readonly needs?: 'approval' | 'new-plan';

@@ -1,8 +1,7 @@
 /** One step of a cluster's remediation list. `src/advice` builds and orders the list. */
-import { isHostMaintenance } from '../common/operation-names.ts';
 import type { MemberName } from '../common/ids.ts';
-import { declaresDead } from '../common/operation-names.ts';
-import { type FindingKind, getFindingTraits } from '../finding/finding-kinds.ts';
+import { declaresDead, isHostMaintenance, isOperation } from '../common/operation-names.ts';
+import { type FindingKind, getFindingTraits, getProblemTraits } from '../finding/finding-kinds.ts';
 import { type Finding, risksSecondCopy } from '../finding/finding.ts';
 import type { ActiveRun, NextCommand } from '../plan/actions.ts';
 import type { AccessProblem } from '../plan/member-access.ts';
@@ -105,37 +104,59 @@ export interface RefusalAdvice {
   readonly remediation?: readonly RemediationStep[];
 }
 
-type StartedRun = Pick<ActiveRun, 'strategy' | 'isPaused'>;
+type StartedRun = Pick<ActiveRun, 'strategy' | 'isPaused' | 'interrupted'>;
 
 /** Fencing a host, stopping a second copy and repairing what the run depends on come before a run that has started. */
 export function cannotWaitForRun(step: RemediationStep, run: StartedRun): boolean {
   return (
     step.findings.some((finding) => finding.kind === 'dead-member-running' || risksSecondCopy(finding)) ||
-    repairsInfrastructure(step, run)
+    isNeededByRun(step, run)
   );
 }
 
 /** These can include a restart or a reboot by hand, which is safe only while no run is executing. */
 const HOST_REPAIRS: ReadonlySet<RemediationAction> = new Set([
+  'fix-access',
+  'reach-host',
   'free-disk-space',
   'repair-disk',
   'fix-storage-pool',
+  'fix-network',
   'sync-clocks',
   'restore-address',
   'fix-name-resolution',
 ]);
 
-/** Whether the step repairs a host, its storage or the network. The run has not broken those, and may be waiting for them. */
-export function repairsInfrastructure({ action, findings }: RemediationStep, run: StartedRun): boolean {
+const DAEMON_REPAIRS: ReadonlySet<RemediationAction> = new Set([
+  'start-daemon',
+  'resume-daemon',
+  'restart-daemon',
+  'enable-service',
+  'fix-startup-failure',
+]);
+
+/** Whether the step repairs something that the run may be waiting for, and cannot collide with it. */
+export function isNeededByRun(step: RemediationStep, run: StartedRun): boolean {
+  const { action, findings, members } = step;
   // The hosts that a run declares dead must stay off and disconnected.
   if (declaresDead(run.strategy)) return false;
   if (action === 'open-cluster-port') return true;
-  if (action === 'reach-host') return !isHostMaintenance(run.strategy) && findings.some(showsLostHost);
-  return run.isPaused && (HOST_REPAIRS.has(action) || findings.some(({ kind }) => kind === 'space-low'));
+  if (!run.isPaused) return action === 'reach-host' && findings.some((finding) => showsLostHost(finding, run));
+  if (HOST_REPAIRS.has(action) || findings.some(({ kind }) => kind === 'space-low')) return true;
+  if (action === 'investigate') return findings.some(({ kind }) => getProblemTraits(kind).service !== null);
+  // During a change of versions, daemons fail or wait on members that the run has not touched.
+  const isOwnFault = isOperation(run.strategy) && !members.some((member) => isInterrupted(member, run));
+  return DAEMON_REPAIRS.has(action) && step.isReady && isOwnFault;
 }
 
-function showsLostHost({ kind, says }: Finding): boolean {
-  return kind === 'member-unreachable' && says.down?.[0] !== undefined;
+/** A host that still answers the cluster is not lost, and its step can be a reset. */
+function showsLostHost({ kind, says, members }: Finding, run: StartedRun): boolean {
+  if (kind !== 'member-unreachable' || says.answering !== undefined) return false;
+  return members.some((member) => !isHostMaintenance(run.strategy) || !isInterrupted(member, run));
+}
+
+function isInterrupted(member: MemberName, { interrupted = [] }: StartedRun): boolean {
+  return interrupted.includes(member);
 }
 
 /** A step that says to wait has its commands only for the case that the problem lasts. */

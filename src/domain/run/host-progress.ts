@@ -2,6 +2,7 @@
 import { toProcessName } from '../cluster/instances.ts';
 import { type MemberName, memberNames } from '../common/ids.ts';
 import type { InstanceFate } from '../maintenance/stop-results.ts';
+import type { AffectedInstance } from '../observation/known-problems.ts';
 import type { StepKind } from '../plan/step-kinds.ts';
 import type { RunEvent } from '../timeline/event-payloads.ts';
 import type { Run, StepState } from './run.ts';
@@ -124,6 +125,16 @@ export function listHostFates({ plan: { operation } }: Run, member: MemberName):
   const host = 'hosts' in details ? details.hosts.find((one) => one.member === member) : undefined;
   const guests = host?.guests.map(toProcessName) ?? [];
   return host?.fates.filter((instance) => !guests.includes(toProcessName(instance))) ?? [];
+}
+
+/** Selects the instances that the run has evacuated, and that are on another member than before. */
+export function listMovedInstances(run: Run, instances: readonly AffectedInstance[]): readonly AffectedInstance[] {
+  const origins = new Map<string, string>(
+    listAffectedMembers(run, 'evacuate').flatMap((member) =>
+      listHostFates(run, member).map((instance) => [toProcessName(instance), member] as const),
+    ),
+  );
+  return instances.filter(({ name, member }) => origins.has(name) && origins.get(name) !== member);
 }
 
 function listOsds({ plan: { operation } }: Run, member: MemberName): readonly number[] {

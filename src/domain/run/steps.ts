@@ -1,6 +1,7 @@
 /** Joins a run's planned steps with their current records, and computes the run's progress through its stages. */
 import type { PlanStage, PlanStep } from '../plan/step.ts';
 import type { Run, StepRecord, StepState } from './run.ts';
+import { getStepTraits } from './step-traits.ts';
 import type { StepKind } from '../plan/step-kinds.ts';
 import type { MemberName } from '../common/ids.ts';
 
@@ -106,4 +107,26 @@ export function findDaemonBackTime(run: Run): number | null {
 /** Whether only cleanup and verification remain of a running run. */
 export function isDaemonBack(run: Run): boolean {
   return run.state === 'running' && findDaemonBackTime(run) !== null;
+}
+
+/** Returns the step that has seen the member's daemon ready after this step. */
+export function findReturn(steps: readonly RunStep[], step: RunStep): RunStep | undefined {
+  return steps
+    .slice(steps.indexOf(step))
+    .find(
+      ({ call, member, record }) =>
+        member === step.member &&
+        (call.kind === 'await-ready' || call.kind === 'await-online') &&
+        record.state === 'done',
+    );
+}
+
+/** Lists the members whose daemon or host the run has taken down, and has not seen ready since. */
+export function listInterruptedMembers(run: Run): readonly MemberName[] {
+  const steps = listRunSteps(run);
+  const stops = steps.filter(({ call, record }) => {
+    const { effect } = getStepTraits(call.kind);
+    return mayHaveRun(record) && effect !== null && effect !== 'instances';
+  });
+  return [...new Set(stops.filter((step) => findReturn(steps, step) === undefined).map(({ member }) => member))];
 }

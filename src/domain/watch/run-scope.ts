@@ -7,7 +7,7 @@
 import type { MemberName } from '../common/ids.ts';
 import { isRunInProgress, type Run } from '../run/run.ts';
 import { ANNOUNCED_RESTART_S, getStepTraits } from '../run/step-traits.ts';
-import { listRunSteps, type RunStep } from '../run/steps.ts';
+import { findReturn, listRunSteps, type RunStep } from '../run/steps.ts';
 import { isHostMaintenance } from '../common/operation-names.ts';
 import { isStrategy } from '../common/strategy-names.ts';
 import { listDeadMembers } from '../plan/plan.ts';
@@ -109,18 +109,6 @@ function listEffects(run: Run): readonly AnnouncedEffect[] {
     ...repaired.map(({ member }) => ({ member, effect: 'daemon' as const, ...OPEN_ENDED })),
     ...dead.map((member) => ({ member, effect: 'host' as const, ...OPEN_ENDED })),
   ];
-}
-
-/** Returns the step that has seen the member's daemon ready after this step. */
-function findReturn(steps: readonly RunStep[], step: RunStep): RunStep | undefined {
-  return steps
-    .slice(steps.indexOf(step))
-    .find(
-      ({ call, member, record }) =>
-        member === step.member &&
-        (call.kind === 'await-ready' || call.kind === 'await-online') &&
-        record.state === 'done',
-    );
 }
 
 function limitEffect(steps: readonly RunStep[], step: RunStep): Pick<AnnouncedEffect, 'until' | 'startsBy'> {

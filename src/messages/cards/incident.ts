@@ -2,12 +2,16 @@
 import { formatRunName } from '../actions.ts';
 import { shorten } from '../story/lines.ts';
 import { toDisplayName } from '../../domain/common/person.ts';
+import { groupBy } from '../../domain/common/group-by.ts';
 import type { Incident, Attribution } from '../../domain/incident/incident.ts';
 import { toSingleLine, truncate } from '../../domain/common/truncate.ts';
-import { type Run, toActiveRun } from '../../domain/run/run.ts';
+import type { AffectedInstance } from '../../domain/observation/known-problems.ts';
+import type { ActiveRun } from '../../domain/plan/actions.ts';
+import { listMovedInstances } from '../../domain/run/host-progress.ts';
+import type { Run } from '../../domain/run/run.ts';
 import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
 import { FLAPPING_HOLD_MS } from '../../domain/watch/notice-lifecycle.ts';
-import { lowercaseFirst, quoteOutput, toSentence } from '../../text/grammar.ts';
+import { joinSentences, listAll, listTruncated, lowercaseFirst, quoteOutput, toSentence } from '../../text/grammar.ts';
 import { formatDuration, formatMinutes } from '../../text/time.ts';
 import { runNoun } from './values.ts';
 
@@ -23,10 +27,13 @@ export const INCIDENT_CARD = {
   mitigated: (incident: Incident) => `incident mitigated ${formatIncidentDuration(incident, incident.mitigated)}`,
   resolved: (incident: Incident) => `incident resolved ${formatIncidentDuration(incident, incident.resolved)}`,
   mitigation: (incident: Incident) => `It was mitigated ${formatIncidentDuration(incident, incident.mitigated)}.`,
-  followRun(run: Run) {
-    const name = lowercaseFirst(formatRunName(toActiveRun(run)));
-    return run.state === 'paused' ? `Open the paused ${name}, which says how to continue` : `Wait for ${name} to end`;
+  followRun(run: ActiveRun) {
+    const name = lowercaseFirst(formatRunName(run));
+    return run.isPaused
+      ? `Open the paused ${name}, which says how to continue`
+      : `Change nothing by hand until ${name} has ended or paused`;
   },
+  continueRun: ({ id, needs }: ActiveRun) => `${needs === 'new-plan' ? 'Abort' : 'Resume'} run ${id}`,
   lostQuorum: () => 'The cluster lost its quorum',
   ending: () => 'the problem is gone for now',
   flapping: () =>
@@ -39,11 +46,6 @@ export const INCIDENT_CARD = {
   unverified: (title: string) => `${title} (could not be checked again)`,
   note: ({ actor, author, text, evidence }: TimelineEntry) =>
     `Note from ${toDisplayName(author ?? actor)}: “${truncate(toSingleLine(author === undefined ? text : (evidence ?? '')), MAX_NOTE_LENGTH)}”`,
-  precededBy(run: Run, { opened }: Incident) {
-    const reason = run.reason === null ? '' : `: ${quoteOutput(toSingleLine(run.reason))}`;
-    const request = `run ${run.id}, by ${toDisplayName(run.requesterDescribedAs)}${reason}`;
-    return `This began ${formatMinutes(opened.at - (run.endedAt ?? 0))} after the ${runNoun(run)} (${request}).`;
-  },
   pastProblems: (titles: readonly string[]) =>
     titles.length === 1
       ? [`What was wrong: ${toSentence(titles.join())}`]
@@ -53,6 +55,21 @@ export const INCIDENT_CARD = {
   none: (severity: string | null) => `No ${severity === null ? '' : `${severity} `}incidents have been recorded.`,
   columns: () => ['incident', 'cluster', 'state', 'severity', 'opened', 'lead', 'title'],
 } as const;
+
+/** Says what a run has to do with an incident that began during it, or soon after it. */
+export function formatRelatedRun(run: Run, { opened }: Incident, affected: readonly AffectedInstance[]): string {
+  const reason = run.reason === null ? '' : `: ${quoteOutput(toSingleLine(run.reason))}`;
+  const name = `the ${runNoun(run)} (run ${run.id}, by ${toDisplayName(run.requesterDescribedAs)}${reason})`;
+  if (run.endedAt !== null && run.endedAt <= opened.at)
+    return `This began ${formatMinutes(opened.at - run.endedAt)} after ${name}.`;
+  const moves = groupBy(listMovedInstances(run, affected), ({ member }) => member).map(
+    (group) => `${listTruncated(group.map((instance) => instance.name))} to ${group[0]?.member ?? ''}`,
+  );
+  return joinSentences(
+    `This began during ${name}${run.state === 'paused' ? ', which is now paused' : ''}.`,
+    moves.length === 0 ? null : `That run had moved ${listAll(moves)}.`,
+  );
+}
 
 function formatLead({ lead, state, acknowledged }: Incident): string {
   const isCalledAgain = state === 'open' && acknowledged !== null;

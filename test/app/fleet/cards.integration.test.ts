@@ -113,7 +113,7 @@ test('the card of a flapping link says that it is gone for now, and what to do',
   expect(card.text).toContain('Now: Find out why it keeps coming back.');
 });
 
-test('the incident of a host that does not return from its reboot leads to the paused run, and blames no repair', async () => {
+test('the incident of a host that does not return from its reboot leads to the host and then to the paused run, and blames no repair', async () => {
   const team = await startTeam('prod');
   const site = team.sites.prod;
   site.member('m2').faults.failsToBoot = true;
@@ -122,8 +122,7 @@ test('the incident of a host that does not return from its reboot leads to the p
   await team.watch(3);
 
   const card = listTopLevel(team.messages).find(({ summary }) => summary === 'prod: m2 is down');
-  expect(card.text).toMatch(/Now: Open the paused run r\w+ \(reboot\)/);
-  expect(card.actions.map(({ command }) => command)).toContainEqual(expect.stringMatching(/^runs r/));
+  expect(card.text).toMatch(/Now: Check the power and network of m2\. Then resume run r\w+\./);
 
   site.member('m2').faults.failsToBoot = false;
   repairHost(site, site.member('m2'));
