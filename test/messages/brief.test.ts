@@ -6,7 +6,7 @@ import { summarizePlan } from '../../src/messages/cards/plan-summary.ts';
 import { downgradedAll, planAndFormat, requirePlan } from '../support/decisions/planning.ts';
 
 test.each([
-  [['remove-patch'], 'Remove a patch file that LXD did not apply.'],
+  [['remove-patch'], 'Withdraw a database change that LXD has not applied.'],
   [['start', 'await-ready'], 'Start all members together; Wait for all members to be ready'],
 ])('describes a plan with the steps %j', (kinds, expected) => {
   const stages = kinds.map((kind) => ({ steps: [{ member: 'm1', call: { kind } }] }));

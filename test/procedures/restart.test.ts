@@ -130,7 +130,7 @@ describe('the plan', () => {
   test('kills a hung daemon, and says so on the card', () => {
     const result = plan(observe([ONLINE, HUNG, ONLINE]), ['m2']);
     expect(listStages(result)).toEqual(['kill m2 if ok-to-replace', 'await-ready m2']);
-    expect(summarizePlan(requirePlan(result))[0][1]).toContain('SIGKILL');
+    expect(summarizePlan(requirePlan(result))[0][1]).toContain('kill it if it does not exit');
   });
 
   test('replaces all daemons together if all are ready and the database responds on none', () => {

@@ -1,7 +1,7 @@
 /** The incident card, the reply to an incident command, the incident list, and their JSON data. */
 import { declaresDead } from '../../domain/common/operation-names.ts';
 import { toDisplayName } from '../../domain/common/person.ts';
-import type { InstanceImpact } from '../../domain/cluster/impact.ts';
+import { type InstanceImpact, NO_IMPACT } from '../../domain/cluster/impact.ts';
 import { formatImpact, formatPastImpact } from '../../messages/impact.ts';
 import type { IncidentData, IncidentsData } from '../../json/data.ts';
 import { assertNever } from '../../domain/common/assert-never.ts';
@@ -210,7 +210,9 @@ const MAX_EXPLANATION_LINES = 3;
  * cluster's headline stands for the problems, to make room for the run's progress.
  */
 function descriptionBlocks(view: IncidentView): readonly Block[] {
-  const { incident, run, impact, owned } = view;
+  const { incident, run, owned } = view;
+  // A plan has its own line for the instances that still run.
+  const impact = view.plan === null ? view.impact : view.impact && { ...view.impact, unmanaged: NO_IMPACT.unmanaged };
   const shown = formatIncidentHeadline(view);
   const hasStarted = run !== null && !isPending(run);
   const listed = hasStarted ? view.problems.filter(({ title }) => title === view.headline?.text) : view.problems;
@@ -258,7 +260,8 @@ function listCurrentLines(view: IncidentView, shown: string): readonly string[] 
   const headline = selectHeadline(view);
   // A plan that gives members up is long, and leaves room only for the worst problem.
   const listed = plan !== null && declaresDead(plan.plan.strategy) ? problems.slice(0, 1) : problems;
-  const texts = listed.map(formatProblem);
+  // An approver needs to know what is wrong, and `explain` has the figures.
+  const texts = listed.map(formatProblem).map((problem) => (plan === null ? problem : { title: problem.title }));
   if (headline?.text === shown) return listProblemLines(headline, texts);
   const lines = listProblemLines({ text: shown }, texts);
   return headline?.isApiDown === true ? [toSentence(headline.text), ...lines] : lines;

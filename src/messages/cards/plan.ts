@@ -27,7 +27,8 @@ export function formatPatchConditions({ strategy }: Plan, patch: PatchParams): s
     patch.healingS === undefined
       ? 'Nothing else is changed.'
       : `The only other change sets cluster.healing_threshold from ${patch.healingS} to 0.`;
-  return ` in ${rows} ${patch.rowIds.join(', ')} of the nodes table. The change applies only where the count is ${patch.oldCounts.join(' or ')} and the schema version is ${patch.schema}, and it expires after ${patch.lifetimeS} s. ${rest}`;
+  const how = strategy === 'sql-live' ? 'in the live database' : 'with patch.global.sql';
+  return ` in ${rows} ${patch.rowIds.join(', ')} of the nodes table (column api_extensions), ${how}. The change applies only where the count is ${patch.oldCounts.join(' or ')} and the schema version is ${patch.schema}, and it expires after ${patch.lifetimeS} s. ${rest}`;
 }
 
 /** Returns the start of the sentence that asks for approval. The caller appends the approvers. */

@@ -2,12 +2,12 @@
 import { parseReleaseVersion } from '../../domain/observation/release.ts';
 import { getStoredFacts } from '../../domain/plan/plan-facts.ts';
 import type { RunType } from '../../domain/common/operation-names.ts';
-import type { PatchParams, StepParams, StepKind } from '../../domain/plan/step-kinds.ts';
+import type { StepParams, StepKind } from '../../domain/plan/step-kinds.ts';
 import type { MemberName } from '../../domain/common/ids.ts';
 import { findDowngradeWarning, type Plan } from '../../domain/plan/plan.ts';
 import type { StepParamsOf } from '../../domain/plan/step-type.ts';
 import type { PlanStep } from '../../domain/plan/step.ts';
-import { truncateSentences, plural, listAll, inflect } from '../../text/grammar.ts';
+import { capitalize, truncateSentences, plural, listAll, inflect } from '../../text/grammar.ts';
 import { PATCHED_DOWNTIME, formatHoldAdvice, formatStoredEffects } from '../shared/effect-messages.ts';
 import { MAX_IRREVERSIBLE_LENGTH, formatInstanceImpact } from '../shared/messages.ts';
 import type { ProcedureMessages } from '../procedure.ts';
@@ -98,31 +98,27 @@ function formatRevision(plan: Plan, revision: string): string {
 
 function formatAction(plan: Plan, steps: readonly PlanStep[]): string {
   const pkg = getPackaging(plan);
-  if (steps.every(({ call }) => call.kind === 'remove-patch')) return 'Remove a patch file that LXD did not apply.';
+  if (steps.every(({ call }) => call.kind === 'remove-patch'))
+    return 'Withdraw a database change that LXD has not applied.';
   const [refresh] = listStepParams(steps, 'refresh');
-  const [patch] = listStepParams(steps, 'write-patch');
   const stops = listStepMembers(steps, 'stop-serving', 'stop-not-ready', 'stop-plain');
-  const parts = [
-    ...(refresh === undefined
-      ? []
-      : [
-          `Refresh LXD on ${formatMembers(listStepMembers(steps, 'refresh'), plan)} to ${formatRevision(plan, refresh.revision)}.`,
-        ]),
-    ...(stops.length === 0 || refresh !== undefined ? [] : [`Stop LXD on ${formatMembers(stops, plan)}.`]),
-    ...(patch === undefined ? [] : [`Set ${formatCountChange(patch.patch)} with patch.global.sql.`]),
-    ...listStepParams(steps, 'run-sql').flatMap(({ statements }) =>
-      statements.map((each) => `Set ${formatCountChange(each)} in the live database.`),
-    ),
-    ...(stops.length === 0 || refresh !== undefined ? [] : ['Start LXD again.']),
-  ];
-  if (parts.length === 0)
-    return plan.stages.map((stage) => formatDefaultStageTitle(plan.strategy, stage, pkg)).join('; ');
-  return stops.length === 0 && refresh === undefined ? `${parts.join(' ')} No service is stopped.` : parts.join(' ');
+  const correction = listStepMembers(steps, 'write-patch', 'run-sql').length > 0 ? formatCorrection(plan) : null;
+  if (refresh !== undefined) {
+    const members = formatMembers(listStepMembers(steps, 'refresh'), plan);
+    const change = `Refresh LXD on ${members} to ${formatRevision(plan, refresh.revision)}`;
+    return correction === null ? `${change}.` : `${change}, and ${correction}.`;
+  }
+  if (stops.length > 0)
+    return `Stop LXD on ${formatMembers(stops, plan)}, ${correction === null ? '' : `${correction}, `}and start LXD again.`;
+  if (correction !== null) return `${capitalize(correction)}, so that LXD can start. Nothing is stopped.`;
+  return plan.stages.map((stage) => formatDefaultStageTitle(plan.strategy, stage, pkg)).join('; ');
 }
 
-/** Formats a database change, such as `nodes.api_extensions from 402 to 387`. */
-function formatCountChange({ target, oldCounts }: PatchParams): string {
-  return `nodes.api_extensions from ${oldCounts.join(' or ')} to ${target}`;
+/** The Details view has the table, the counts and the patch file. */
+function formatCorrection({ givenUp }: Plan): string {
+  return givenUp === undefined
+    ? 'make the cluster database accept the installed LXD version'
+    : `make the cluster database stop waiting for ${givenUp.member}'s LXD version`;
 }
 
 function formatMembers(members: readonly string[], { baseline }: Plan): string {
@@ -141,16 +137,12 @@ function formatRecoveryDowntime({ outage }: Plan, steps: readonly PlanStep[]): s
     const scope = isTotal ? 'The whole API is down' : `LXD is down on ${plural(refreshed.length, 'member')}`;
     return `${scope}, ${isPatched ? `for ${PATCHED_DOWNTIME}` : 'usually for less than a minute'}.`;
   }
-  if (listStepMembers(steps, 'stop-not-ready').length > 0)
-    return 'No additional downtime. The API should be back within a minute.';
-  return isPatched ? 'No additional downtime. The API is usually back within 30 s.' : 'None.';
+  if (listStepMembers(steps, 'stop-not-ready').length > 0) return 'None added. The API should be back within a minute.';
+  return isPatched ? 'None added. The API is usually back within 30 s.' : 'None.';
 }
 
 function formatRecoveryRollback(plan: Plan, steps: readonly PlanStep[]): string {
-  const old = listStepParams(steps, 'write-patch').flatMap(({ patch }) => patch.oldCounts);
-  if (old.length > 0) {
-    return `The API extension count cannot be set back to ${[...new Set(old)].join(' or ')}.${formatRollbackHint(plan)}`;
-  }
+  if (listStepMembers(steps, 'write-patch').length > 0) return formatPatchRollback(plan);
   const [first] = formatStoredEffects(plan).irreversible;
   return first === undefined
     ? 'All changes can be undone.'
@@ -158,10 +150,10 @@ function formatRecoveryRollback(plan: Plan, steps: readonly PlanStep[]): string 
 }
 
 /** Says how to return to the newer LXD after a patch, if the plan allows it. The Details view has the command. */
-function formatRollbackHint({ rollback }: Plan): string {
-  if (typeof rollback === 'string') return '';
-  if (rollback.code === 'forward') return ' Upgrade all members again instead.';
-  return rollback.code === 'back-up' ? ' Refresh all members to their previous revision instead.' : '';
+function formatPatchRollback({ rollback }: Plan): string {
+  const code = typeof rollback === 'string' ? null : rollback.code;
+  if (code === 'forward') return 'Only by upgrading all members again.';
+  return code === 'back-up' ? 'Only by refreshing all members to their previous revision.' : 'None.';
 }
 
 export const STRATEGY_REFUSALS: RefusalMessages<keyof StrategyRefusals> = {

@@ -85,7 +85,11 @@ function describeRemoval(plan: Plan, { members, details }: PlannedOperation<'rem
   const { rowId, address, via, rescued, lost } = details;
   const dump = `${pkg.commonDir}/lockstep/${plan.run ?? 'RUN'}/global.sql`;
   const dumpNote = `The dump is ${dump} on ${via}. It contains secrets, and stays until it is deleted by hand.`;
-  if (details.isPending) return { ...describePendingRemoval(member, details), details: [dumpNote] };
+  if (details.isPending)
+    return {
+      ...describePendingRemoval(member, details),
+      details: [`The run deletes the pending row of ${member} from the nodes table.`, dumpNote],
+    };
   const isCut = [...lost.map(({ names }) => names), rescued].some(({ length }) => length > MAX_DETAILED_NAMES);
   const rescues = formatRescues(rescued, listTruncated);
   return {
@@ -95,9 +99,9 @@ function describeRemoval(plan: Plan, { members, details }: PlannedOperation<'rem
     },
     action:
       rowId === null
-        ? `Remove the raft entry ${address}, which is all that is left of ${member}.`
+        ? `Make the cluster forget the address ${address}, which is all that is left of ${member}.`
         : details.isHandedOver
-          ? 'Dump the database and move the instances on shared storage. The last step is yours: microcloud remove.'
+          ? 'Back up the database and move the instances on shared storage. The last step is yours: microcloud remove.'
           : `Remove ${member} from the cluster by force.`,
     downtime: 'None.',
     instances: rescues.length === 0 ? 'Those on other members keep running.' : rescues.join(' '),
@@ -108,7 +112,7 @@ function describeRemoval(plan: Plan, { members, details }: PlannedOperation<'rem
       ...(rescued.length > 1 ? formatRescues(rescued, listDetailed) : []),
       ...(isCut ? ['The attached file lists every name.'] : []),
       ...(rowId === null
-        ? []
+        ? [`The run removes the raft entry ${address}.`]
         : [
             `${pkg.product} also deletes the certificate and the settings of ${member} (${address}). It erases no data.`,
           ]),
@@ -123,7 +127,7 @@ function describePendingRemoval(member: string, { via }: Details): Omit<Impact, 
       lost: 'No instance, volume or image.',
       check: `Make sure that the join of ${member} is no longer running.`,
     },
-    action: `Delete the pending row that the failed join of ${member} has left in the nodes table.`,
+    action: `Clear what the failed join of ${member} has left in the cluster's member list.`,
     downtime: 'None.',
     instances: 'Not affected.',
     rollback: `None, but ${member} can try to join again. ${via} keeps a dump of the database.`,

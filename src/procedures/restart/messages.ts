@@ -90,7 +90,7 @@ function formatEndedOperation({ id, description, createdAt }: RunningOperation):
 function formatAction({ started, hung, notReady, reloaded }: RestartDetails, pkg: Packaging): string {
   const sentences: readonly (readonly [readonly string[], string])[] = [
     [started, `Start ${pkg.product} on ${listTruncated(started)}.`],
-    [hung, `Replace the unresponsive ${pkg.product} on ${listTruncated(hung)}, with SIGKILL if it does not exit.`],
+    [hung, `Restart the unresponsive ${pkg.product} on ${listTruncated(hung)}, and kill it if it does not exit.`],
     [notReady, `Kill ${pkg.product} on ${listTruncated(notReady)}, which is not ready, and start it again.`],
     [
       reloaded,

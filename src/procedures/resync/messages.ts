@@ -28,7 +28,7 @@ export const RESYNC_MESSAGES: ProcedureMessages<'resync'> = {
           ? `The disk of ${member} works, or the damage returns.`
           : `The log of ${member} shows no damaged database files. If ${pkg.product} only needs to start, use restart.`,
       },
-      action: `Stop ${pkg.product} on ${member}, set its ${details.isDamaged ? 'damaged ' : ''}database files aside, and start it again. It then copies the database from the leader${restartsLeader ? ', whose daemon is restarted to set that off' : ''}.`,
+      action: `Restart ${pkg.product} on ${member} with a new copy of the leader's database, and set its ${details.isDamaged ? 'damaged' : 'own'} copy aside.${restartsLeader ? ` ${pkg.product} on the leader is restarted too, to begin the copy.` : ''}`,
       downtime: restartsLeader ? 'The whole API is down for a few seconds while the leader restarts.' : 'None.',
       instances: formatUnaffectedInstances(plan, pkg),
       rollback: `Not needed. The old files stay in the backup on ${member}.`,
