@@ -37,7 +37,10 @@ export function buildRemediationList(
   const entries = mergeEntries(dropSymptoms(dropUnknownInstallations(context, drafted))).toSorted(
     (a, b) => getPriority(a) - getPriority(b),
   );
-  return offerOperations(context, startWithReadyStep(context, placeEntries(context, entries)));
+  return offerOperations(
+    context,
+    startWithReadyStep(context, placeEntries(context, waitBeforeVersionChanges(entries))),
+  );
 }
 
 /** Every repair assumes a packaging's paths and units, and so do the facts that call for it. */
@@ -139,6 +142,14 @@ function getPriority({ action, isOptional, blockedBy, findings }: Entry): number
   if (action === 'release-lock') return 1;
   if (action === 'recover' && blockedBy === undefined) return 2;
   return action === 'wait' || action === 'remove-member' || action === 'restore-member' ? 4 : 3;
+}
+
+/** A refresh in progress changes the versions from which a change of version was chosen, even on another member. */
+function waitBeforeVersionChanges(entries: readonly Entry[]): readonly Entry[] {
+  const first = entries.findIndex(({ action }) => action === 'change-version');
+  if (first === -1) return entries;
+  const waits = entries.slice(first).filter(({ action }) => action === 'wait-for-snapd');
+  return entries.filter((entry) => !waits.includes(entry)).toSpliced(first, 0, ...waits);
 }
 
 /** Orders the entries depth-first, so that each one follows those that establish its unmet needs. */

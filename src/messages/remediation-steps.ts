@@ -34,7 +34,7 @@ const STEP_TITLES: Readonly<Record<RemediationAction, (on: string, names: string
   'restore-address': (on) => `Restore the cluster address${on}`,
   'fix-name-resolution': (on) => `Fix name resolution${on}`,
   'restart-snapd': (on) => `Restart snapd${on}`,
-  'wait-for-snapd': (on) => `Wait for the snap change${on}`,
+  'wait-for-snapd': (on) => `Let snapd finish changing LXD${on}, and check again in a minute`,
   'abort-snap-change': (on) => `Abort the stuck snap change${on}`,
   'repair-snap': (on) => `Repair the LXD snap${on}`,
   'enable-service': (on, _, pkg) => `Enable ${pkg.product}${on}`,
@@ -279,19 +279,22 @@ export function formatStepWithButton(title: string, button: StepButton | undefin
   return button === undefined ? title : `${title} (press ${button.label}${button.showsCommands ? ' to see how' : ''})`;
 }
 
+/** The end of a snap change starts the daemon and changes its version, so these may not be needed afterward. */
+const SETTLED_BY_SNAPD: ReadonlySet<RemediationAction> = new Set(['wait-for-snapd', 'start-daemon', 'change-version']);
+
 /** Lists the titles of the required steps after the first. Each step ends with another check, so waiting is left out. */
 export function listLaterStepTitles(steps: readonly RemediationStep[], pkg: Packaging): readonly string[] {
+  const awaitsSnapd = steps[0]?.action === 'wait-for-snapd';
   const titles = steps
     .filter(({ isOptional }) => !isOptional)
-    .filter(({ action }, index) => index === 0 || action !== 'wait')
+    .filter(({ action }, index) => index === 0 || (action !== 'wait' && !(awaitsSnapd && SETTLED_BY_SNAPD.has(action))))
     .map((step) => formatStepTitle(step, pkg));
   return [...new Set(titles)].slice(1);
 }
 
 /** Names the step after the first, as in `Then check the host and network of m2.` The card moves on as steps are done. */
-export function formatLaterSteps([title, ...others]: readonly string[]): string | null {
-  if (title === undefined) return null;
-  return `Then ${lowercaseFirst(title)}${others.length === 0 ? '' : `, and ${plural(others.length, 'more step')}`}.`;
+export function formatLaterSteps([title]: readonly string[]): string | null {
+  return title === undefined ? null : `Then ${lowercaseFirst(title)}.`;
 }
 
 function getNeedLabels(pkg: Packaging): Readonly<Record<Need, string>> {

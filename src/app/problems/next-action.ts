@@ -20,12 +20,14 @@ export function findNextAction(cluster: ClusterName, triage: Triage, run: Active
     return run === null ? undefined : { title: INCIDENT_CARD.followRun(run), command: `runs ${run.id}` };
   const [command] = commandsAfterStatus(cluster, { ...triage, remediation: steps });
   if (command === undefined) return undefined;
-  if (step.action === 'wait') return { title: formatStepTitle(step, pkg), command: `status ${cluster}` };
-  // The title of a recovery would only repeat the label of its button.
-  const title = step.action === 'recover' && step.text !== '' ? step.text : formatBriefStep(step, pkg);
   const later = [
     ...listLaterStepTitles(steps, pkg),
     ...(run?.isPaused === true ? [INCIDENT_CARD.continueRun(run)] : []),
   ];
+  if (step.action === 'wait') return { title: formatStepTitle(step, pkg), command: `status ${cluster}` };
+  if (step.action === 'wait-for-snapd')
+    return { title: formatStepTitle(step, pkg), command: `status ${cluster}`, later };
+  // The title of a recovery would only repeat the label of its button.
+  const title = step.action === 'recover' && step.text !== '' ? step.text : formatBriefStep(step, pkg);
   return { title, command, later, hasCommands: hasShellCommands(step) };
 }

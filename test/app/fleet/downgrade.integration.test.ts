@@ -29,3 +29,18 @@ test("the recovery's approval is short, and leaves the column and the file to De
   const [details] = await team.press('Ben', plan, 'Details');
   expect(details.text).toMatch(/set to 387 .*column api_extensions\), with patch\.global\.sql/);
 });
+
+test('while snapd still downgrades a member, the one step is to let it finish', async () => {
+  const team = await startDowngrade();
+  await team.type('Ada', 'incident open prod "LXD is down"');
+
+  for (let probes = 0; probes < 5; probes += 1) {
+    const [status] = listTopLevel(await team.type('Ben', 'status prod'));
+    expect(findIncidentCard(team).text).toMatch(
+      /Now: Let snapd finish changing LXD on [m\d, and]+, and check again in a minute \(press Status\)\.\n/,
+    );
+    expect(status.text).toMatch(/Now: Wait for the snap change/);
+    expect(status.text).not.toContain('Then');
+    await team.wait(4);
+  }
+});
