@@ -244,9 +244,12 @@ function listPastProblems({ incident, owned, now }: IncidentView): readonly stri
     0,
     MAX_PAST_PROBLEMS,
   );
+  // A quorum that was lost only on the way into these problems, as during a downgrade, adds nothing.
+  const onset = rows[0]?.from ?? 0;
   const isQuorumOmitted =
-    owned.problems.some(({ kind }) => kind === 'quorum-lost') && rows.every(({ kind }) => kind !== 'quorum-lost');
-  return INCIDENT_CARD.pastProblems([...titles, ...(isQuorumOmitted ? [INCIDENT_CARD.lostQuorum()] : [])]);
+    owned.problems.some(({ kind, end }) => kind === 'quorum-lost' && (end?.lastSeenAt ?? now) >= onset) &&
+    rows.every(({ kind }) => kind !== 'quorum-lost');
+  return [...INCIDENT_CARD.pastProblems(titles), ...(isQuorumOmitted ? [INCIDENT_CARD.lostQuorum()] : [])];
 }
 
 function listOutageLine(view: IncidentView): readonly string[] {

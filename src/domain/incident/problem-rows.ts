@@ -4,7 +4,7 @@ import type { CheckId } from '../finding/check-ids.ts';
 import { getFindingTraits, getProblemTraits } from '../finding/finding-kinds.ts';
 import { TOGETHER_MS } from '../problems/record.ts';
 import { isOnlyLossOfSight } from '../problems/sightings.ts';
-import { type Candidate, explains, isSymptom } from '../problems/symptoms.ts';
+import { type Candidate, explains, isDaemonState, isSymptom } from '../problems/symptoms.ts';
 import type { Run, StepRecord } from '../run/run.ts';
 import { getStepTraits } from '../run/step-traits.ts';
 import { getStepKind, isSkipped } from '../run/steps.ts';
@@ -41,6 +41,12 @@ export function listProblemRows(
   now: number,
 ): readonly ProblemRow[] {
   const repairs = runs.map((run) => ({ run, steps: run.steps.filter(isDoneByLockstep) }));
+  const findRun = (problem: OwnedProblem): Run | undefined =>
+    repairs.findLast(({ run, steps }) => hasRepaired(run, steps, problem))?.run;
+  // A run that has brought a member back has also ended the other states of its daemon.
+  const returns = new Map(
+    problems.filter(({ kind }) => kind === 'outage').map((outage) => [toEndKey(outage), findRun(outage)]),
+  );
   const rows = problems
     .filter((problem) => problem.kind !== 'outage' && !isExplained(problem, problems))
     .map((problem): ProblemRow => {
@@ -51,7 +57,7 @@ export function listProblemRows(
         members: member === null ? [] : [member],
         from,
         end,
-        run: repairs.findLast(({ run, steps }) => hasRepaired(run, steps, problem))?.run ?? null,
+        run: findRun(problem) ?? (isDaemonState(kind) ? returns.get(toEndKey(problem)) : undefined) ?? null,
         isLossOfSight: isOnlyLossOfSight(problem),
       };
     });
@@ -74,9 +80,13 @@ export function listProblemRows(
   const affected = new Set(merged.flatMap(({ kind, members }) => members.map((member) => `${kind} ${member}`)));
   const namesOthers = ({ kind, title, members }: ProblemRow): boolean =>
     title.split(/[\s,:()]+/).some((word) => affected.has(`${kind} ${word}`) && !members.includes(word));
-  return dropPreludes(dropPassing(merged))
+  return dropPreludes(dropPassing(merged), dropPassing(byMember))
     .map((row) => ({ ...row, sharesTitle: namesOthers(row) }))
     .toSorted((a, b) => a.from - b.from);
+}
+
+function toEndKey({ member, end }: OwnedProblem): string {
+  return `${member} ${end?.at} ${end?.reason}`;
 }
 
 /** A symptom can show this long before its cause is known, and can last this long after the cause has ended. */
@@ -122,20 +132,41 @@ function dropPassing(rows: readonly ProblemRow[]): readonly ProblemRow[] {
   return rows.filter((row) => !isPassing(row));
 }
 
-/** A short state on a member's way into a longer problem, such as its shutdown for a downgrade, is part of that problem. */
-function dropPreludes(rows: readonly ProblemRow[]): readonly ProblemRow[] {
-  const isShort = ({ from, end }: ProblemRow): boolean => end !== null && end.lastSeenAt - from < TOGETHER_MS;
-  const getCheck = ({ kind }: ProblemRow): CheckId | null => (kind === 'outage' ? null : getFindingTraits(kind).check);
-  const starts = new Map<string, ProblemRow>(
-    rows.flatMap((row) => (row.isLossOfSight ? [] : row.members.map((name) => [`${name} ${row.from}`, row] as const))),
+/** A refresh of all members by hand takes less than this. */
+const MAX_REFRESH_MS = 5 * MINUTE_MS;
+
+/**
+ * A short state on a member's way into a longer problem, such as its shutdown for a downgrade, is part of that problem.
+ * `byMember` are the same rows before those of several members were merged.
+ */
+function dropPreludes(rows: readonly ProblemRow[], byMember: readonly ProblemRow[]): readonly ProblemRow[] {
+  const successors = byMember.filter(({ isLossOfSight }) => !isLossOfSight).toSorted((a, b) => a.from - b.from);
+  let first = 0;
+  return rows
+    .toSorted((a, b) => a.from - b.from)
+    .filter((row) => {
+      while ((successors[first]?.from ?? Infinity) <= row.from) first += 1;
+      return !successors.slice(first, first + MAX_LOOKBACK).some((next) => leadsInto(row, next));
+    });
+}
+
+function leadsInto(row: ProblemRow, next: ProblemRow): boolean {
+  const { from, end, members } = row;
+  // A state that the next one hides stays open until the member works again, so its end does not show when it passed.
+  if (end === null || next.from < end.lastSeenAt || next.from > end.at) return false;
+  if (next.from < end.at && (!isDaemonState(row.kind) || next.from - end.lastSeenAt > SYMPTOM_MARGIN_MS)) return false;
+  if (!next.members.some((name) => members.includes(name))) return false;
+  const [check, nextCheck, seenMs] = [getCheck(row), getCheck(next), end.lastSeenAt - from];
+  // Version skew is the cause, however soon it was repaired.
+  if (nextCheck === 'versions' && isDaemonState(row.kind))
+    return seenMs < (check === 'daemon' ? TOGETHER_MS : MAX_REFRESH_MS);
+  return (
+    seenMs < TOGETHER_MS && measureRow(next, Infinity) > next.from - from && (check === 'daemon' || check === nextCheck)
   );
-  const leadsInto = (row: ProblemRow, next: ProblemRow | undefined): boolean =>
-    next !== undefined &&
-    measureRow(next, Infinity) > measureRow(row, Infinity) &&
-    (getCheck(row) === 'daemon' || getCheck(row) === getCheck(next));
-  const isPrelude = (row: ProblemRow): boolean =>
-    isShort(row) && row.members.some((name) => leadsInto(row, starts.get(`${name} ${row.end?.at}`)));
-  return rows.filter((row) => !isPrelude(row));
+}
+
+function getCheck({ kind }: ProblemRow): CheckId | null {
+  return kind === 'outage' ? null : getFindingTraits(kind).check;
 }
 
 /** Among the rows of one member, its silence ends where it is known to be down. */
@@ -222,7 +253,8 @@ function hasRepaired(run: Run, steps: readonly StepRecord[], problem: OwnedProbl
 
 function addresses(step: StepRecord, { kind, member, end }: OwnedProblem): boolean {
   const { repair } = getStepTraits(getStepKind(step));
-  const { repairedBy, followsAbsence } = getProblemTraits(kind);
+  // What starts a stopped daemon also ends its member's outage.
+  const { repairedBy, followsAbsence } = getProblemTraits(kind === 'outage' ? 'daemon-down' : kind);
   if (repair === null) return false;
   if (end?.reason === 'member-removed') return repair === 'removal';
   if (repairedBy !== 'restart') return repair === repairedBy;

@@ -75,13 +75,12 @@ function listAlertedMembers(problems: readonly Candidate[]): readonly string[] {
 /** The problems of these checks are states of a member's daemon, of which the newest one counts. */
 const CHECKS_OF_STATES: ReadonlySet<CheckId | null> = new Set(['snap', 'daemon', 'versions']);
 
+export function isDaemonState(kind: string): boolean {
+  return isFindingKind(kind) && CHECKS_OF_STATES.has(getFindingTraits(kind).check);
+}
+
 function isSuperseded(kind: string, member: string | null, alerted: readonly string[]): boolean {
-  return (
-    isFindingKind(kind) &&
-    CHECKS_OF_STATES.has(getFindingTraits(kind).check) &&
-    member !== null &&
-    alerted.includes(member)
-  );
+  return isDaemonState(kind) && member !== null && alerted.includes(member);
 }
 
 /** Leaves out a daemon's earlier states that are out of sight, if its member has a current alert. */

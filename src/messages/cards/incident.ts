@@ -34,7 +34,7 @@ export const INCIDENT_CARD = {
       : `Change nothing by hand until ${name} has ended or paused`;
   },
   continueRun: ({ id, needs }: ActiveRun) => `${needs === 'new-plan' ? 'Abort' : 'Resume'} run ${id}`,
-  lostQuorum: () => 'The cluster lost its quorum',
+  lostQuorum: () => 'The cluster lost its quorum.',
   ending: () => 'the problem is gone for now',
   flapping: () =>
     `Find out why it keeps coming back. The incident stays open until it has been gone for ${formatDuration(FLAPPING_HOLD_MS)}.`,

@@ -1,5 +1,7 @@
 /** What a team reads during the downgrade of all members, from the first alert to the resolved card. */
 import { expect, test } from 'vitest';
+import { loadIncidentRecord } from '../../../src/app/problems/stored-incident-record.ts';
+import { listProblemRows } from '../../../src/domain/incident/problem-rows.ts';
 import { listTopLevel, startTeam } from './team.ts';
 
 const findIncidentCard = (team) => listTopLevel(team.messages).find(({ text }) => /Incident i\d+ · /.test(text));
@@ -43,4 +45,22 @@ test('while snapd still downgrades a member, the one step is to let it finish', 
     expect(status.text).not.toContain('Then');
     await team.wait(4);
   }
+});
+
+test('a downgrade that is recovered at once has one cause, which the run has repaired', async () => {
+  const team = await startDowngrade();
+  for (let probes = 0; probes < 8; probes += 1) {
+    await team.type('Dan', 'status prod');
+    await team.wait(3);
+  }
+  await team.type('Ada', 'recover prod');
+  await team.type('Ben', 'approve');
+  await team.watch(3);
+
+  const [incident] = await team.listIncidents();
+  const runs = await team.store.listRuns({});
+  const owned = await loadIncidentRecord(team.store, incident);
+  expect(new Set(owned.problems.map(({ kind }) => kind)).size).toBeGreaterThan(3);
+  expect(listProblemRows(owned, runs, team.clock.nowMs())).toMatchObject([{ kind: 'stale-counter', run: runs[0] }]);
+  expect(findIncidentCard(team).text).toMatch(/What was wrong: Version skew after a downgrade\.\n +db/);
 });
