@@ -134,7 +134,7 @@ const PROBLEM = z.object({
   alertedAt: z.number().nullable(),
   title: z.string(),
   details: z.string().optional(),
-  earlierTitle: z.string().optional(),
+  ownTitle: z.string().optional(),
   since: z.number(),
   lastSeenAt: z.number().nullable(),
   shownAgainAt: z.number().optional(),

@@ -127,7 +127,7 @@ export function takeProblems(
 
 function toOwnedProblem(problem: OpenProblem): OwnedProblem {
   const { kind, member, subject, since, after, alertedAt } = problem;
-  const title = problem.earlierTitle ?? problem.title;
+  const title = problem.ownTitle ?? problem.title;
   const from = alertedAt !== null && alertedAt - since > ESCALATION_MS ? alertedAt : since;
   return { kind, member, subject, wasAlert: problem.isAlert, after, from, end: null, title, titledAt: from };
 }
@@ -209,7 +209,7 @@ function advanceOwnedProblems(
     // Without a quorum, a host that is down only shows as unreachable.
     return isHostDown(owned) && open.has('quorum-lost')
       ? owned
-      : retitle(withUsers(owned, findings.get(key)), problem.earlierTitle ?? problem.title, at);
+      : retitle(withUsers(owned, findings.get(key)), problem.ownTitle ?? problem.title, at);
   });
   const dropped = new Set(advanced.filter(({ end }) => end !== null).slice(0, -MAX_ENDED_PROBLEMS));
   return advanced.filter((problem) => !dropped.has(problem));

@@ -100,17 +100,27 @@ function advanceProblems(
   const texts = new Map(diagnosis.findings.map((finding) => [finding, describe(finding)]));
   const unseen = memberNames(diagnosis.members.filter(({ reachable }) => !reachable));
   const { present, unknown, ended } = reviewProblems(before, context, diagnosis);
-  const lastOnsets = new Map<Finding, number>();
-  for (const { finding, previous, subject } of present)
-    if (subject === null) lastOnsets.set(finding, Math.max(lastOnsets.get(finding) ?? 0, previous?.since ?? at));
+  const onsets = new Map<Finding, Map<string | null, number>>();
+  for (const { finding, previous, subject, member } of present) {
+    const byMember = onsets.get(finding) ?? new Map<string | null, number>();
+    if (subject === null) onsets.set(finding, byMember.set(member, previous?.since ?? at));
+  }
+  /** Returns a title without the members whose problem began at another time, if the finding has any. */
+  const findOwnTitle = (finding: Finding, own: string, previous: OpenProblem | undefined): string | undefined => {
+    const since = onsets.get(finding)?.get(own) ?? previous?.since ?? at;
+    const getDelay = (member: string): number => (onsets.get(finding)?.get(member) ?? since) - since;
+    if (finding.members.some((member) => getDelay(member) > TOGETHER_MS)) return previous?.ownTitle ?? previous?.title;
+    const members = finding.members.filter((member) => getDelay(member) >= -TOGETHER_MS);
+    return members.length < finding.members.length ? describe({ ...finding, members }).title : undefined;
+  };
   const shown = present.map(({ key: _key, finding, previous, ...problem }): OpenProblem => {
     const shownAgainAt = previous?.lastSeenAt == null ? previous?.shownAgainAt : at;
-    const wasJoined = previous !== undefined && (lastOnsets.get(finding) ?? 0) - previous.since > TOGETHER_MS;
+    const ownTitle = problem.member === null ? undefined : findOwnTitle(finding, problem.member, previous);
     return {
       ...problem,
       isAlert: problem.isAlert && problem.accepted === undefined,
       ...(texts.get(finding) ?? describe(finding)),
-      ...(wasJoined && problem.member !== null && { earlierTitle: previous.earlierTitle ?? previous.title }),
+      ...(ownTitle !== undefined && { ownTitle }),
       since: Math.min(previous?.since ?? at, at),
       after: previous === undefined ? before.probe?.startedAt : previous.after,
       alertedAt: problem.isAlert ? (previous?.alertedAt ?? at) : null,

@@ -11,8 +11,8 @@ import { withoutSymptoms } from './symptoms.ts';
 export interface OpenProblem extends KnownProblem<ProblemKind> {
   /** What its finding said beyond the short name in `title`. */
   readonly details?: string | undefined;
-  /** The title that it had before its finding came to name members whose problem began later. */
-  readonly earlierTitle?: string | undefined;
+  /** Its title without the members of its finding whose problem began at another time. */
+  readonly ownTitle?: string | undefined;
   /** Whether it warrants an incident, because it is critical or keeps a member offline. */
   readonly isAlert: boolean;
   /** Since when it has been that severe, accepted or not. Null if it is not. */

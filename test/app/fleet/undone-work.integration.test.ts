@@ -1,5 +1,7 @@
 /** Work that a run has left undone stays visible until it is done. A member that was switched off on purpose pages nobody. */
 import { expect, test } from 'vitest';
+import { loadIncidentRecord } from '../../../src/app/problems/stored-incident-record.ts';
+import { listProblemRows } from '../../../src/domain/incident/problem-rows.ts';
 import { killDaemon } from '../../../src/simulator/model/advance.ts';
 import { beginStateChange } from '../../../src/simulator/model/evacuation.ts';
 import { injectFault, repairHost } from '../../tools/explorer/hosts.ts';
@@ -145,7 +147,7 @@ test('a host that loses power during its evacuation is an incident', async () =>
   expect(listCalls(await team.watch(4))).toMatchObject([saying(/m2 is down/)]);
 });
 
-test('a row of the report does not name a member that failed later', async () => {
+test('a row of the report does not name a member that failed at another time', async () => {
   const team = await startTeam({ name: 'prod', size: 5 });
   const { prod } = team.sites;
   for (const [name, minutes] of [
@@ -156,6 +158,6 @@ test('a row of the report does not name a member that failed later', async () =>
     await team.watch(minutes);
   }
   const [incident] = await team.listIncidents();
-  const rows = (await team.readReport(incident)).match(/^\| LXD [^|]*/gm);
-  expect(rows).toEqual([expect.stringMatching(/ on m2 $/), expect.stringMatching(/m3/)]);
+  const rows = listProblemRows(await loadIncidentRecord(team.store, incident), [], team.clock.nowMs());
+  expect(rows.map(({ title }) => title)).toEqual(['LXD is stopped on m2', 'LXD is stopped on m3']);
 });
