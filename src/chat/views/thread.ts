@@ -4,7 +4,8 @@ import type { WatchEvent } from '../../domain/timeline/event-payloads.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
 import { getEntryPayloads } from '../../domain/run/legacy-timeline-text.ts';
 import type { Run } from '../../domain/run/run.ts';
-import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
+import { isByLockstep, type TimelineEntry } from '../../domain/timeline/timeline.ts';
+import { formatBriefResolution } from '../../messages/incidents/endings.ts';
 import { formatLaterSteps } from '../../messages/remediation-steps.ts';
 import { formatTimelineEntry } from '../../messages/runs/run.ts';
 import { formatAnnotations } from '../../messages/story/events.ts';
@@ -28,7 +29,7 @@ const MAX_SUMMARY_LENGTH = 140;
 
 /** Builds the line for one event, followed by its log lines and the next step if it has any. */
 export function eventMessage({ entry, run, impact, actions }: EventView, pkg: Packaging): Message {
-  const event = formatEventLine(entry, run, Infinity) + formatAnnotations(entry);
+  const event = (findResolutionLine(entry) ?? formatEventLine(entry, run, Infinity)) + formatAnnotations(entry);
   const line = impact === null ? event : `${event.replace(/\.$/, '')}. ${impact}`;
   const isBreakGlass = getEntryPayloads(entry).some((payload) => 'glass' in payload && payload.glass !== null);
   const blocks = [
@@ -38,6 +39,14 @@ export function eventMessage({ entry, run, impact, actions }: EventView, pkg: Pa
   ];
   const tone = isBreakGlass ? 'danger' : getTone(entry);
   return message(blocks.length === 1 ? line : truncateSentences(line, MAX_SUMMARY_LENGTH), tone, blocks, actions);
+}
+
+/** The incident's card has Lockstep's resolution in full. */
+function findResolutionLine(entry: TimelineEntry): string | undefined {
+  const [payload] = entry.says ?? [];
+  return payload?.code === 'incident-resolved' && isByLockstep(entry)
+    ? formatBriefResolution(payload.why ?? '')
+    : undefined;
 }
 
 /** Builds a message of monitoring. An alert in its short form leaves the evidence to `explain` and the report. */

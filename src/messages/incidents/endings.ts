@@ -51,6 +51,12 @@ export function readRemaining(summary: string): readonly string[] {
   return titles === undefined ? [] : titles.replace(/\.$/, '').split('. ');
 }
 
+/** Leaves out how the incident has ended, but not what is still open. */
+export function formatBriefResolution(summary: string): string {
+  const start = summary.indexOf(REMAINING_LEAD);
+  return joinSentences('The incident is resolved.', start === -1 ? null : summary.slice(start));
+}
+
 const MAX_REPAIRS = 3;
 
 /** Says what has ended these problems. */

@@ -63,4 +63,6 @@ test('a downgrade that is recovered at once has one cause, which the run has rep
   expect(new Set(owned.problems.map(({ kind }) => kind)).size).toBeGreaterThan(3);
   expect(listProblemRows(owned, runs, team.clock.nowMs())).toMatchObject([{ kind: 'stale-counter', run: runs[0] }]);
   expect(findIncidentCard(team).text).toMatch(/What was wrong: Version skew after a downgrade\.\n +db/);
+  expect(team.messages.filter(({ text }) => text.includes('healthy again'))).toEqual([findIncidentCard(team)]);
+  expect(team.messages.at(-1).text.trim()).toBe('The incident is resolved.');
 });

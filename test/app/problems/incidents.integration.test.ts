@@ -180,7 +180,7 @@ test('an instance that was down before an unrelated outage does not keep its inc
   await play(world, 'start', 'm3 crashes');
   await play(world, 'end', 'm3 crashes');
   expect(await listStates(world)).toEqual(['resolved']);
-  expect(readPosts(world)).toContain('fixed outside Lockstep. Still open: web1 is down');
+  expect(readPosts(world)).toContain('The incident is resolved. Still open: web1 is down');
 });
 
 test('a standing warning that turns critical does not reopen an unrelated incident', async () => {
