@@ -174,7 +174,8 @@ function countOccurrences({ problems }: IncidentRecord): number {
 
 function formatIncidentHeadline(view: IncidentView): string {
   const { incident, run, owned, problems } = view;
-  if (run !== null) return formatRunHeadline(run);
+  // Without its plan, a request is left to the run's own card, which has the same headline.
+  if (run !== null && (view.plan !== null || !isPending(run))) return formatRunHeadline(run);
   if (incident.state === 'resolved') return INCIDENT_CARD.resolved(incident);
   // A user can mark an incident as mitigated while its alert still fires.
   const isPremature = incident.mitigated?.by !== 'lockstep' && problems.some(({ isAlert }) => isAlert);

@@ -200,6 +200,15 @@ describe('an incident opened by monitoring', () => {
     expect(timeline).not.toContain('recover prod');
   });
 
+  test('leaves the heading of a requested recovery to its plan', async () => {
+    setUp();
+    await runCommand('watch on prod');
+    for (const observation of [HEALTHY, downgradedAll(), downgradedAll()]) await probe(observation);
+    await readNotifications();
+    const output = (await runCommand('recover prod')) + (await readNotifications());
+    expect(output.match(/● prod: approval needed to recover the cluster/g)).toHaveLength(1);
+  });
+
   test('is announced once, no matter how often Lockstep restarts', async () => {
     setUp();
     await runCommand('watch on prod');
