@@ -31,7 +31,7 @@ export const DATABASE_ADVICE: AdviceTable<keyof DatabaseParams> = {
     },
   },
   'member-unresponsive': {
-    describe: ({ members, says: { request, responsive, diskError } }, pkg) => {
+    describe: ({ members, says: { request, responsive, diskError, lost } }, pkg) => {
       const names = listTruncated(members);
       if (request === 'leader') {
         return {
@@ -39,6 +39,12 @@ export const DATABASE_ADVICE: AdviceTable<keyof DatabaseParams> = {
           cause:
             `${pkg.product} on ${names} has been looking for the leader for more than 5 min, while ${listTruncated(responsive)} can reach it. ` +
             `No connection error is known, so the daemon is probably stuck, or its list of members is outdated. Instances keep running.`,
+        };
+      }
+      if (lost !== undefined) {
+        return {
+          name: `${names} ${inflect(members.length, 'is', 'are')} reconnecting to the database after the loss of ${listTruncated(lost)}`,
+          cause: `A daemon waits on its connection to a lost leader until that times out, which usually takes less than a minute. Until then, commands hang on ${names}. Instances keep running.`,
         };
       }
       return {

@@ -3,7 +3,7 @@ import { groupBy } from '../common/group-by.ts';
 import type { CheckId } from '../finding/check-ids.ts';
 import { getFindingTraits, getProblemTraits } from '../finding/finding-kinds.ts';
 import { TOGETHER_MS } from '../problems/record.ts';
-import { isOnlyLossOfSight } from '../problems/sightings.ts';
+import { isHostDown, isOnlyLossOfSight } from '../problems/sightings.ts';
 import { type Candidate, explains, isDaemonState, isSymptom } from '../problems/symptoms.ts';
 import type { Run, StepRecord } from '../run/run.ts';
 import { getStepTraits } from '../run/step-traits.ts';
@@ -95,6 +95,7 @@ const SYMPTOM_MARGIN_MS = 2 * MINUTE_MS;
 /** Whether other problems explain the symptom from its start to its end. */
 function isExplained(symptom: OwnedProblem, problems: readonly OwnedProblem[]): boolean {
   if (!isSymptom(symptom)) return false;
+  if (isReconnecting(symptom, problems)) return true;
   const toCandidate = (problem: OwnedProblem): Candidate => ({ ...problem, isAlert: problem.wasAlert });
   const until = (symptom.end?.at ?? Infinity) + SYMPTOM_MARGIN_MS;
   const causes = problems
@@ -111,6 +112,12 @@ function isExplained(symptom: OwnedProblem, problems: readonly OwnedProblem[]): 
     if (explainedUntil + SYMPTOM_MARGIN_MS >= lastSeenAt && !isGlimpse) return true;
   }
   return false;
+}
+
+/** For a short time after the loss of the leader's host, other members wait for it on dead connections. */
+function isReconnecting({ kind, from, end }: OwnedProblem, problems: readonly OwnedProblem[]): boolean {
+  if (kind !== 'member-unresponsive' || end === null) return false;
+  return problems.some((loss) => isHostDown(loss) && loss.from <= from && end.lastSeenAt - loss.from < SYMPTOM_MARGIN_MS);
 }
 
 /** A problem of these checks is a fault of its own, however short it was. */

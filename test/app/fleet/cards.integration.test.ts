@@ -209,3 +209,17 @@ test('planned work that awaits approval is neither on the card of an outage nor 
     /storage on m3 could not write[^]*is full on m3: .*db3.* cannot write[^]*up to about 4 min late/,
   );
 });
+
+test('a member that still waits for the lost leader is not blamed, and is no problem of the resolved incident', async () => {
+  const builds = { pair: 'fixed', from: 'lower', timing: { deadConnectionJitterMs: 60_000 } };
+  const team = await startTeam({ name: 'prod', builds });
+  const site = team.sites.prod;
+  await team.wait(25);
+  injectFault(site, site.member('m1'), 'partition');
+  const [card] = listTopLevel(await team.watch(4));
+  expect(card.first).toMatch(/m\d is reconnecting to the database after the loss of m1\./);
+
+  repairHost(site, site.member('m1'));
+  await team.watch(4);
+  expect(card.text).toContain('What was wrong: m1 is down.');
+});

@@ -2,7 +2,7 @@
  * The rules for a cluster database that answers slowly or not at all, although it has a quorum. `isolationRules` run
  * after the rules for host, membership, certificates and links, whose findings explain the same symptoms better.
  */
-import { getMemberTime, hasLiveRead, isLive } from '../../cluster/freshness.ts';
+import { findSilenceMs, getMemberTime, hasLiveRead, isLive } from '../../cluster/freshness.ts';
 import { isReady, servesDatabase } from '../../cluster/liveness.ts';
 import { type MemberName, memberNames } from '../../common/ids.ts';
 import type { Finding } from '../../finding/finding.ts';
@@ -124,6 +124,13 @@ function listUnanswered({ facts }: ReachableMember): readonly FailedPart[] {
   );
 }
 
+/** A daemon gives up its connection to a vanished leader within this time. */
+const RECONNECT_MS = 2 * 60_000;
+
+function listJustLost({ members }: DiagnosisContext): readonly MemberName[] {
+  return memberNames(members.filter((node) => !node.reachable && (findSilenceMs(node) ?? Infinity) < RECONNECT_MS));
+}
+
 function checkUnresponsive(context: DiagnosisContext, candidates: readonly ReachableMember[]): readonly Finding[] {
   const affected = candidates.filter((node) => isReady(node) && listUnanswered(node).length > 0);
   const responsive = context.reached.filter((node) => servesDatabase(node) && listUnanswered(node).length === 0);
@@ -133,10 +140,13 @@ function checkUnresponsive(context: DiagnosisContext, candidates: readonly Reach
     const line = findRecentDatabaseError(node);
     return line !== null && isDiskError(line) ? [{ member: node.member, line }] : [];
   });
+  const request = affected.every(hasLiveRead) ? 'api' : 'database';
+  const lost = request === 'database' && diskErrors.length === 0 ? listJustLost(context) : [];
   return reportIfAny(affected, {
     kind: 'member-unresponsive',
     says: {
-      request: affected.every(hasLiveRead) ? 'api' : 'database',
+      request,
+      ...(lost.length > 0 && { lost }),
       responsive: memberNames(responsive),
       diskError: diskErrors[0] === undefined ? null : getErrorText(diskErrors[0].line),
     },

@@ -20,6 +20,8 @@ export interface DatabaseParams {
     /** A logged error that points to the disk. Untrusted member output. */
     readonly diskError: string | null;
     readonly responsive: readonly MemberName[];
+    /** The members that the cluster has just lost. If one was the leader, the others wait for it on dead connections. */
+    readonly lost?: readonly MemberName[];
   };
   'database-slow': NoParams;
 }
