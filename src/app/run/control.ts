@@ -12,7 +12,6 @@ import type { Refusal } from '../../domain/remediation/refusal.ts';
 import { authorizeManualOverride } from '../../domain/policy/policy.ts';
 import { requiresApprover } from '../../domain/run/manual-override.ts';
 import { isEnded, listOpenSteps, acceptsDecision, type Run } from '../../domain/run/run.ts';
-import { findInstanceOutcome } from '../../domain/run/instance-outcome.ts';
 import { listUnrevertedChanges } from '../../domain/run/unreverted-changes.ts';
 import { STEP_TYPES } from '../../lxd/steps.ts';
 import { toAccessRefusalReason } from '../../messages/access.ts';
@@ -61,7 +60,7 @@ export async function abort(
 }
 
 async function abortIdleRun(ctx: CommandContext, run: Run, by: string): Promise<void> {
-  const instances = findInstanceOutcome(run);
+  const instances = (run.explanation ?? []).filter(({ code }) => code === 'instances' || code === 'instances-moved');
   const ended = await ctx.deps.store.changeState({
     run: run.id,
     from: IDLE_STATES,
@@ -69,7 +68,7 @@ async function abortIdleRun(ctx: CommandContext, run: Run, by: string): Promise<
     at: ctx.deps.clock.nowMs(),
     explanation: [
       { code: 'aborted', by, when: 'at-rest' },
-      ...(instances === undefined ? [] : [instances]),
+      ...instances,
       ...listUnrevertedChanges(run, { isEnding: true }),
     ],
     entries: [

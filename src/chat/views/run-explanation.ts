@@ -16,6 +16,7 @@ import type { Block } from '../message.ts';
 /** What a run has changed or left behind. No card cuts it, because no button does what is left to do. */
 const LEFTOVERS: ReadonlySet<RunEvent['code']> = new Set([
   'instances',
+  'instances-moved',
   'left-changed',
   'copies-left',
   'quorum-unfinished',

@@ -2,9 +2,9 @@
 import { toProcessName } from '../cluster/instances.ts';
 import { type MemberName, memberNames } from '../common/ids.ts';
 import type { InstanceFate } from '../maintenance/stop-results.ts';
-import type { AffectedInstance } from '../observation/known-problems.ts';
 import type { StepKind } from '../plan/step-kinds.ts';
 import type { RunEvent } from '../timeline/event-payloads.ts';
+import type { PlacedInstance } from '../timeline/run-details.ts';
 import type { Run, StepState } from './run.ts';
 import {
   getWorstStepState,
@@ -127,10 +127,14 @@ export function listHostFates({ plan: { operation } }: Run, member: MemberName):
   return host?.fates.filter((instance) => !guests.includes(toProcessName(instance))) ?? [];
 }
 
-/** Selects the instances that the run has evacuated, and that are on another member than before. */
-export function listMovedInstances(run: Run, instances: readonly AffectedInstance[]): readonly AffectedInstance[] {
+/** Selects the instances that the run has evacuated and not restored, and that are on another member than before. */
+export function listMovedInstances(run: Run, instances: readonly PlacedInstance[]): readonly PlacedInstance[] {
+  const restored = memberNames(
+    listRunSteps(run).filter(({ call, record }) => call.kind === 'restore' && record.state === 'done'),
+  );
+  const evacuated = listAffectedMembers(run, 'evacuate').filter((member) => !restored.includes(member));
   const origins = new Map<string, string>(
-    listAffectedMembers(run, 'evacuate').flatMap((member) =>
+    evacuated.flatMap((member) =>
       listHostFates(run, member).map((instance) => [toProcessName(instance), member] as const),
     ),
   );

@@ -10,6 +10,7 @@ import type { ClusterObservation } from '../observation/observation.ts';
 import { listSkippedMembers, readProcedure } from '../plan/plan.ts';
 import type { RebootTypes } from '../plan/operations/evacuation.ts';
 import type { SkipReason } from '../timeline/run-details.ts';
+import { listMovedInstances } from './host-progress.ts';
 import { readHostResult } from './host-results.ts';
 import { isEnded, type Run } from './run.ts';
 import { listAffectedMembers, listRunSteps } from './steps.ts';
@@ -113,6 +114,13 @@ export function compareInstances(
     .filter((name) => locations.has(name) && (isRead(name) || isOnEvacuated(name)) && !copies.has(name))
     .filter((name) => !isChangedByUser(name) && !isStoppedByUser(name));
   return [differing, stopped, unread].flat().length === 0 ? [] : [{ code: 'instances', differing, stopped, unread }];
+}
+
+/** Names the instances that a run which has halted leaves on other members. */
+export function reportMovedInstances(run: Run, { members }: ClusterObservation): readonly RunEvent[] {
+  const placed = [...readPlacement(members).locations].map(([name, member]) => ({ name, member }));
+  const moved = listMovedInstances(run, placed);
+  return moved.length === 0 ? [] : [{ code: 'instances-moved', moved }];
 }
 
 /** Lists the members that the run has evacuated to the end, and has not begun to restore. */

@@ -17,6 +17,7 @@ import type {
   Rejection,
   UnmetCheckParams,
   ChangedInstances,
+  PlacedInstance,
   StartedInstances,
   StepMismatchParams,
   StepNote,
@@ -314,6 +315,8 @@ interface OutcomeEvents {
     readonly names: readonly string[];
     readonly all: number;
   };
+  /** Where the instances are that an unfinished run has evacuated. */
+  'instances-moved': { readonly moved: readonly PlacedInstance[] };
   'instances-changed': { readonly changes: readonly ChangedInstances[] };
   /** `stopped` have no process on any member that was read, and `unread` are the other members. */
   instances: { readonly differing: readonly InstanceDifference[] } & Record<'stopped' | 'unread', readonly string[]>;

@@ -91,6 +91,12 @@ export interface StartedInstances {
   readonly all: number;
 }
 
+export interface PlacedInstance {
+  /** `PROJECT_NAME`, or `NAME` in the default project. */
+  readonly name: string;
+  readonly member: string;
+}
+
 /** An instance that did not end as planned. Instances are named `PROJECT_NAME`, or `NAME` in the default project. */
 export interface InstanceDifference {
   readonly name: string;

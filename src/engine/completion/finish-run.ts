@@ -7,7 +7,7 @@ import { assertNever } from '../../domain/common/assert-never.ts';
 import type { RunEvent } from '../../domain/timeline/event-payloads.ts';
 import { hasSentChange } from '../../domain/run/admission.ts';
 import { risksSecondCopy } from '../../domain/finding/finding.ts';
-import { compareInstances } from '../../domain/run/instance-outcome.ts';
+import { compareInstances, reportMovedInstances } from '../../domain/run/instance-outcome.ts';
 import { listPreparedMembers, listUnrevertedChanges } from '../../domain/run/unreverted-changes.ts';
 import { buildReplanAdvice, buildDecisionPrompt, type Run } from '../../domain/run/run.ts';
 import type { NewTimelineEntry } from '../../domain/timeline/timeline.ts';
@@ -86,7 +86,8 @@ async function inspectInstances(context: RunContext, run: Run): Promise<readonly
   if (!['evacuate', 'restore', 'reboot', 'update-hosts', 'remove'].includes(run.strategy)) return [[]];
   const { observation, diagnosis } = await reprobeCluster(context);
   await recordInterruptions(context.deps.store, run, observation);
-  const instances = compareInstances(run, observation, await loadRunStart(context.deps.store, run));
+  const start = await loadRunStart(context.deps.store, run);
+  const instances = [...compareInstances(run, observation, start), ...reportMovedInstances(run, observation)];
   const hasCopy = diagnosis.findings.some((one) => risksSecondCopy(one) || one.kind === 'instance-unverified');
   return hasCopy ? [instances, { code: 'explain', cluster: run.cluster }] : [instances];
 }

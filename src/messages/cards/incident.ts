@@ -2,7 +2,6 @@
 import { formatRunName } from '../actions.ts';
 import { shorten } from '../story/lines.ts';
 import { toDisplayName } from '../../domain/common/person.ts';
-import { groupBy } from '../../domain/common/group-by.ts';
 import type { Incident, Attribution } from '../../domain/incident/incident.ts';
 import { toSingleLine, truncate } from '../../domain/common/truncate.ts';
 import type { AffectedInstance } from '../../domain/observation/known-problems.ts';
@@ -11,8 +10,9 @@ import { listMovedInstances } from '../../domain/run/host-progress.ts';
 import type { Run } from '../../domain/run/run.ts';
 import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
 import { FLAPPING_HOLD_MS } from '../../domain/watch/notice-lifecycle.ts';
-import { joinSentences, listAll, listTruncated, lowercaseFirst, quoteOutput, toSentence } from '../../text/grammar.ts';
+import { joinSentences, lowercaseFirst, quoteOutput, toSentence } from '../../text/grammar.ts';
 import { formatDuration, formatMinutes } from '../../text/time.ts';
+import { formatMoves } from '../runs/verification.ts';
 import { runNoun } from './values.ts';
 
 const MAX_NOTE_LENGTH = 140;
@@ -62,12 +62,10 @@ export function formatRelatedRun(run: Run, { opened }: Incident, affected: reado
   const name = `the ${runNoun(run)} (run ${run.id}, by ${toDisplayName(run.requesterDescribedAs)}${reason})`;
   if (run.endedAt !== null && run.endedAt <= opened.at)
     return `This began ${formatMinutes(opened.at - run.endedAt)} after ${name}.`;
-  const moves = groupBy(listMovedInstances(run, affected), ({ member }) => member).map(
-    (group) => `${listTruncated(group.map((instance) => instance.name))} to ${group[0]?.member ?? ''}`,
-  );
+  const moved = listMovedInstances(run, affected);
   return joinSentences(
     `This began during ${name}${run.state === 'paused' ? ', which is now paused' : ''}.`,
-    moves.length === 0 ? null : `That run had moved ${listAll(moves)}.`,
+    moved.length === 0 ? null : `That run had moved ${formatMoves(moved)}.`,
   );
 }
 

@@ -31,6 +31,7 @@ import {
   formatAutoStarted,
   formatInstanceChanges,
   formatInstanceRepairs,
+  formatMoves,
   formatInstanceOutcome,
   formatVerificationFailure,
 } from './verification.ts';
@@ -468,6 +469,7 @@ const EVENT_MESSAGES: EventFormatters<SentenceCode> = {
   'healing-back': ({ thresholdS }) => `cluster.healing_threshold was restored to ${thresholdS} s.`,
   'instances-started': ({ started }, pkg) => formatAutoStarted(started, pkg),
   'instances-repaired': formatInstanceRepairs,
+  'instances-moved': ({ moved }) => `Moved, and not back yet: ${formatMoves(moved)}.`,
   'instances-changed': ({ changes }) => formatInstanceChanges(changes),
   instances: formatInstanceOutcome,
   'not-in-step': ({ title, isHealthy }) => `${isHealthy ? '' : 'The cluster is not healthy yet. '}${title}.`,

@@ -3,6 +3,7 @@ import { assertNever } from '../../domain/common/assert-never.ts';
 import type { RunId } from '../../domain/common/ids.ts';
 import type {
   ChangedInstances,
+  PlacedInstance,
   InstanceDifference,
   UnmetCheckParams,
   StartedInstances,
@@ -102,6 +103,14 @@ export function formatInstanceChanges(changes: readonly ChangedInstances[]): str
     ({ change, names, all }) => `${formatNames(names, all)} ${inflect(all, 'was', 'were')} ${change}`,
   );
   return `Changes made outside this run: ${clauses.join('; ')}.`;
+}
+
+/** Says where instances have gone, as in `db3 and web3 to m1`. */
+export function formatMoves(moved: readonly PlacedInstance[]): string {
+  const members = [...new Set(moved.map(({ member }) => member))];
+  const listNames = (member: string): readonly string[] =>
+    moved.filter((instance) => instance.member === member).map(({ name }) => formatProcessName(name));
+  return listTruncated(members.map((member) => `${listTruncated(listNames(member))} to ${formatReported(member)}`));
 }
 
 export function formatInstanceRepairs({ repair, names, all }: RunEvent<'instances-repaired'>): string {

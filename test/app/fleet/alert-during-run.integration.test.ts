@@ -46,6 +46,11 @@ test('a host that dies pauses the run, and the alert names that run and what it 
   );
   expect(text).toContain(`Then resume run ${id}.`);
   expect(text).not.toContain('LXD restart');
+
+  await team.type('Ada', 'abort');
+  await team.watch(1);
+  const aborted = team.messages.find(({ summary }) => summary === 'prod: reboot of m3 aborted');
+  expect(aborted.text).toMatch(/Left stopped: db3\..* Moved, and not back yet: web3 to m1\./);
 });
 
 test('a host that dies while the run waits for another is to be brought back at once', async () => {
