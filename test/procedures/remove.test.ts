@@ -10,6 +10,9 @@ import { checkStageGate, planOperation } from '../../src/planner/plan-operation.
 import type { PlannerResult } from '../../src/planner/planner-result.ts';
 import { revalidatePlan } from '../../src/planner/revalidate.ts';
 import { STEP_TYPES } from '../../src/lxd/steps.ts';
+import { approveLabel, confirmDeadPrompt } from '../../src/messages/answers/buttons.ts';
+import { formatConfirmDeadRequired } from '../../src/messages/answers/decisions.ts';
+import { PLAN_CARD } from '../../src/messages/cards/plan.ts';
 import { formatCommandNote } from '../../src/messages/plans/stages.ts';
 import { formatRefusalReason } from '../../src/messages/refusals/index.ts';
 import {
@@ -148,6 +151,17 @@ describe('a pending row', () => {
     ['only a plain probe was made', { observation, input: { maintenance: undefined } }, 'removal-not-read'],
   ])('stays if %s', ([, state, reason]) => {
     expect(listReasons(plan(state))).toEqual([reason]);
+  });
+
+  test('is approved without calling its member dead', () => {
+    const planned = requirePlan(plan({ observation }));
+    const texts = [
+      approveLabel(planned),
+      confirmDeadPrompt({ id: 'r1', plan: planned }).label,
+      formatConfirmDeadRequired(planned, null),
+      PLAN_CARD.typeNames(planned),
+    ];
+    expect(texts.join()).not.toContain('dead');
   });
 
   test('closes the gate once its join has finished', () => {

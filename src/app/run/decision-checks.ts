@@ -3,7 +3,7 @@
  * window and what the approver must type: the number of instances that the run stops, and its dead members.
  */
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
-import { includesNewInstances, listDeadMembers, requiresBreakGlass } from '../../domain/plan/plan.ts';
+import { includesNewInstances, requiresBreakGlass } from '../../domain/plan/plan.ts';
 import type { RefusalReason } from '../../domain/remediation/refusal.ts';
 import { isSamePerson } from '../../domain/policy/identity.ts';
 import {
@@ -99,7 +99,7 @@ function checkStopConfirmation(run: Run, { confirmStop, confirmsNewInstances }: 
 
 function checkDeadConfirmation({ plan }: Run, typed: string | null): RefusalReason | null {
   if (confirmsDeadMembers(plan, typed)) return null;
-  return { code: 'confirm-dead', text: formatConfirmDeadRequired(listDeadMembers(plan), typed) };
+  return { code: 'confirm-dead', text: formatConfirmDeadRequired(plan, typed) };
 }
 
 /**

@@ -12,6 +12,7 @@ import {
   type Alternative,
   type Plan,
   readProcedure,
+  removesFailedJoin,
 } from '../../domain/plan/plan.ts';
 import { listPlannedInstances } from '../../domain/plan/planned-instances.ts';
 import { splitCodeHash, type CompiledStep, type PlanStep } from '../../domain/plan/step.ts';
@@ -155,7 +156,7 @@ export function planDetailMessage(view: PlanView, listSql: ListStepSql): Message
   const pkg = getPackaging(view.plan);
   const { plan } = view;
   const planText = formatPlan(plan);
-  const dead = listDeadMembers(plan);
+  const dead = removesFailedJoin(plan) ? [] : listDeadMembers(plan);
   const irreversible = [...(dead.length === 0 ? [] : [PLAN_CARD.dead(dead, pkg)]), ...planText.irreversible];
   const title = view.run === null ? PLAN_CARD.dryRunDetailsTitle(plan.cluster) : PLAN_CARD.detailsTitle(view.run);
   // Drop the Details button, which would open this same view.
@@ -399,7 +400,7 @@ function approveCommandBlocks({ run, plan, windowOpensAt, approvers }: PlanView)
   if (run === null || (needsBreakGlass ? approvers.length === 0 : !needsConfirmation)) return [];
   return [
     text(
-      hasDead ? PLAN_CARD.typeNames() : PLAN_CARD.typeCommand(),
+      hasDead ? PLAN_CARD.typeNames(plan) : PLAN_CARD.typeCommand(),
       mono(`/lxd ${formatApproveCommand(run, plan, { needsBreakGlass })}`),
     ),
   ];

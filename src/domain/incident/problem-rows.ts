@@ -117,7 +117,9 @@ function isExplained(symptom: OwnedProblem, problems: readonly OwnedProblem[]): 
 /** For a short time after the loss of the leader's host, other members wait for it on dead connections. */
 function isReconnecting({ kind, from, end }: OwnedProblem, problems: readonly OwnedProblem[]): boolean {
   if (kind !== 'member-unresponsive' || end === null) return false;
-  return problems.some((loss) => isHostDown(loss) && loss.from <= from && end.lastSeenAt - loss.from < SYMPTOM_MARGIN_MS);
+  return problems.some(
+    (loss) => isHostDown(loss) && loss.from <= from && end.lastSeenAt - loss.from < SYMPTOM_MARGIN_MS,
+  );
 }
 
 /** A problem of these checks is a fault of its own, however short it was. */

@@ -105,6 +105,11 @@ export function listDeadMembers({ operation }: Pick<Plan, 'operation'>): readonl
   return operation !== undefined && declaresDead(operation.name) ? operation.members : [];
 }
 
+/** Whether the plan only removes what a failed join has left, so that its member need not be dead. */
+export function removesFailedJoin({ operation }: Pick<Plan, 'operation'>): boolean {
+  return operation !== undefined && 'isPending' in operation.details;
+}
+
 /**
  * Whether the plan restores `cluster.healing_threshold`. False if healing is off, or if the plan upgrades to an LXD
  * version without that feature.

@@ -1,5 +1,5 @@
 /** Labels of the buttons on a run card, and the text of their confirmation dialogs. */
-import { includesNewInstances, requiresBreakGlass, type Plan } from '../../domain/plan/plan.ts';
+import { includesNewInstances, requiresBreakGlass, type Plan, removesFailedJoin } from '../../domain/plan/plan.ts';
 import type { Run, StepRecord } from '../../domain/run/run.ts';
 import { clockTime } from '../../text/time.ts';
 import { formatRequestCommand } from '../../domain/plan/operations/requests.ts';
@@ -24,6 +24,7 @@ export function approveLabel(plan: Plan): string {
   const counted = plan.instancesStopped === 0 ? '' : `, stop ${limit}${plural(plan.instancesStopped, 'instance')}`;
   const stops = includesNewInstances(plan) ? `, stop ${plan.instancesStopped} or more instances` : counted;
   if (requiresBreakGlass(plan)) return `Break glass${stops}`;
+  if (removesFailedJoin(plan)) return 'Approve removal';
   return `${declaresDead(plan.strategy) ? 'Confirm dead members' : 'Approve'}${stops}`;
 }
 
@@ -60,8 +61,14 @@ export function breakGlassPrompt({ id, cluster, plan }: Pick<Run, 'id' | 'cluste
 }
 
 /** Returns the text of the form in which an approver types the dead members. Discord allows 45 characters in a label. */
-export function confirmDeadPrompt({ id }: Pick<Run, 'id'>): { readonly title: string; readonly label: string } {
-  return { title: `Approve run ${id}`, label: 'Names of the dead members (cannot be undone)' };
+export function confirmDeadPrompt({ id, plan }: Pick<Run, 'id' | 'plan'>): {
+  readonly title: string;
+  readonly label: string;
+} {
+  const label = removesFailedJoin(plan)
+    ? 'Name of the member to remove'
+    : 'Names of the dead members (cannot be undone)';
+  return { title: `Approve run ${id}`, label };
 }
 
 function formatBreakGlassAction({ givenUp, takesOver }: Plan): string {

@@ -1,4 +1,5 @@
 /** Replies to `approve` and `reject`. */
+import { listDeadMembers, removesFailedJoin } from '../../domain/plan/plan.ts';
 import type { RunId } from '../../domain/common/ids.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { inflect, listAll } from '../../text/grammar.ts';
@@ -56,8 +57,11 @@ export function formatConfirmStopRequired(run: Run): string {
   return `On ${run.cluster}, the plan to ${formatRunAction(run, 'base')} stops ${formatStoppedInstances(run.plan)}. To approve it, ${remedy}.`;
 }
 
-export function formatConfirmDeadRequired(dead: readonly string[], typed: string | null): string {
+export function formatConfirmDeadRequired(plan: Run['plan'], typed: string | null): string {
+  const dead = listDeadMembers(plan);
   if (dead.length === 0) return 'This plan declares no member dead, so approve it without --confirm-dead.';
+  if (removesFailedJoin(plan))
+    return `This run removes ${listAll(dead)}, whose join has failed. To approve it, type exactly that name.`;
   const declares = `This run declares ${listAll(dead)} dead and cannot be undone.`;
   return typed === null
     ? `${declares} To approve it, confirm that ${inflect(dead.length, 'the host is gone for good by typing its name', 'the hosts are gone for good by typing their names, separated by commas')}.`

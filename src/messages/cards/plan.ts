@@ -2,7 +2,13 @@
 import { formatRolloutCondition } from '../rollout.ts';
 import { lxdCommand, richText } from '../../domain/common/rich-text.ts';
 import type { PatchParams } from '../../domain/plan/step-kinds.ts';
-import { includesNewInstances, listDeadMembers, requiresBreakGlass, type Plan } from '../../domain/plan/plan.ts';
+import {
+  includesNewInstances,
+  listDeadMembers,
+  requiresBreakGlass,
+  type Plan,
+  removesFailedJoin,
+} from '../../domain/plan/plan.ts';
 import { inflect, listAll, plural } from '../../text/grammar.ts';
 import { isOperation } from '../../domain/common/operation-names.ts';
 import { formatPlanLabel, formatRunAction } from './values.ts';
@@ -111,7 +117,8 @@ export const PLAN_CARD = {
   excludes: (member: string | undefined) => `This plan excludes ${member ?? 'a member'} as dead.`,
   dead: (members: readonly string[], pkg: Packaging) =>
     `This run declares ${listAll(members)} dead, and ${inflect(members.length, 'that host', 'those hosts')} must not run ${pkg.product} again.`,
-  typeNames: () => "To approve, type the dead members' names: ",
+  typeNames: (plan: Plan) =>
+    `To approve, type the ${removesFailedJoin(plan) ? "member's name" : "dead members' names"}: `,
   typeCommand: () => 'To approve by command: ',
   neverRecommended: () => ' Lockstep never recommends this strategy.',
   change: () => 'Database change: the recorded API extension count is set to ',

@@ -2,6 +2,7 @@
  * Words a timeline entry as one line, such as "Ada asked to start LXD on m1". The thread, `timeline` and the report all
  * use these lines. The exports have the stored text, with digests and full identities.
  */
+import { removesFailedJoin } from '../../domain/plan/plan.ts';
 import { formatMeasuredDowntime } from '../runs/downtime.ts';
 import { formatInstanceOutcome } from '../runs/verification.ts';
 import { formatInstanceFate } from '../impact.ts';
@@ -140,8 +141,14 @@ function formatRunLine<C extends RunEvent['code']>(
   return Object.hasOwn(RUN_LINES, event.code) ? (RUN_LINES[event.code]?.(event, subjects, details) ?? null) : null;
 }
 
-function formatApproval({ code, dead, glass }: RunEvent<'approved' | 'reapproved'>, { who, plan }: Subjects): string {
-  const confirmed = dead === undefined ? '' : ` and confirmed ${listTruncated(dead)} as dead`;
+function formatApproval(
+  { code, dead, glass }: RunEvent<'approved' | 'reapproved'>,
+  { who, plan, run }: Subjects,
+): string {
+  const confirmed =
+    dead === undefined || (run !== undefined && removesFailedJoin(run.plan))
+      ? ''
+      : ` and confirmed ${listTruncated(dead)} as dead`;
   const line = `${who} approved ${plan}${code === 'reapproved' ? ' again' : ''}${confirmed}`;
   return glass === null ? line : `${BREAK_GLASS_PREFIX}: ${line}${quote(glass)}`;
 }
