@@ -41,7 +41,7 @@ import { findHeadline } from '../../messages/cards/headline.ts';
 import { listSightings } from '../../domain/problems/sightings.ts';
 import { chooseIncidentTitle } from '../../domain/incident/problem-rows.ts';
 import { buildReportedTriage } from '../../advice/adapt-advice.ts';
-import { toActiveRun } from '../../domain/run/run.ts';
+import { toActiveRun } from '../../domain/run/active-run.ts';
 import { findNextAction } from './next-action.ts';
 
 type RecordingDeps = Pick<AppDeps, 'store' | 'clock' | 'releases' | 'metrics'> & Partial<Pick<AppDeps, 'outbox'>>;

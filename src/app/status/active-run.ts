@@ -3,7 +3,8 @@ import type { ActiveRun } from '../../domain/plan/actions.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import { findClosedWindow, isExpired, listRemainingApprovers } from '../../domain/policy/policy.ts';
 import { findApprovalRequest } from '../../domain/run/admission.ts';
-import { isDeferred, isPending, isScheduled, toActiveRun } from '../../domain/run/run.ts';
+import { toActiveRun } from '../../domain/run/active-run.ts';
+import { isDeferred, isPending, isScheduled } from '../../domain/run/run.ts';
 import type { CommandContext } from '../context/command-context.ts';
 
 export async function findActiveRun(

@@ -6,10 +6,8 @@ import { isHostMaintenance, type RunType, stagesFiles } from '../common/operatio
 import type { ClusterName, IncidentId, MemberName, RunId } from '../common/ids.ts';
 import type { RunEvent } from '../timeline/event-payloads.ts';
 import type { StepNote } from '../timeline/run-details.ts';
-import type { ActiveRun } from '../plan/actions.ts';
-import { isDowngrade, type Plan } from '../plan/plan.ts';
+import type { Plan } from '../plan/plan.ts';
 import type { CompiledStep } from '../plan/step.ts';
-import { listInterruptedMembers } from './steps.ts';
 
 /** `drafted` and `superseded` are legacy states that occur only in runs stored by older Lockstep versions. */
 export const RUN_STATES = [
@@ -223,18 +221,4 @@ export function buildReplanAdvice({ cluster, strategy, plan }: Run): RunEvent<'d
   if (plan.operation === undefined) return advice;
   const { name, members, options } = plan.operation;
   return { ...advice, request: { name, members, options } };
-}
-
-export function toActiveRun(run: Run): ActiveRun {
-  const { id, strategy, state, plan, explanation } = run;
-  const codes = state === 'paused' ? (explanation ?? []).map(({ code }) => code) : [];
-  const needs = codes.includes('abort-and-plan') ? 'new-plan' : codes.includes('approve-again') ? 'approval' : null;
-  return {
-    id,
-    strategy,
-    isPaused: state === 'paused',
-    interrupted: listInterruptedMembers(run),
-    ...(isDowngrade(plan) && { isDowngrade: true }),
-    ...(needs && { needs }),
-  };
 }

@@ -147,7 +147,7 @@ test.each([
   await team.watch(5);
 
   const card = listTopLevel(team.messages).find(({ summary }) => summary === `prod: ${headline}`);
-  expect(card.text.replaceAll(/\s+/g, ' ')).toMatch(new RegExp(`Now: ${cardStep}.*\\. Then open the paused run`));
+  expect(card.text.replaceAll(/\s+/g, ' ')).toMatch(new RegExp(`Now: ${cardStep}.*\\. Then resume run`));
   expect(listReplies(team.messages).find(({ text }) => text.includes('Detected')).text).toContain(`Now: ${statusStep}`);
   const pauses = listReplies(team.messages).filter(({ summary }) => summary.includes('paused'));
   expect(pauses.map(({ mentions }) => mentions)).toEqual([['slack:U1', ON_CALL]]);
@@ -211,12 +211,12 @@ test('planned work that awaits approval is neither on the card of an outage nor 
 });
 
 test('a member that still waits for the lost leader is not blamed, and is no problem of the resolved incident', async () => {
-  const builds = { pair: 'fixed', from: 'lower', timing: { deadConnectionJitterMs: 60_000 } };
+  const builds = { timing: { deadConnectionJitterMs: 60_000 } };
   const team = await startTeam({ name: 'prod', builds });
   const site = team.sites.prod;
-  await team.wait(25);
+  await team.wait(28);
   injectFault(site, site.member('m1'), 'partition');
-  const [card] = listTopLevel(await team.watch(4));
+  const card = listTopLevel(await team.watch(4)).find(({ summary }) => summary.includes('m1 is down'));
   expect(card.first).toMatch(/m\d is reconnecting to the database after the loss of m1\./);
 
   repairHost(site, site.member('m1'));

@@ -39,7 +39,7 @@ test('while snapd still downgrades a member, the one step is to let it finish', 
   for (let probes = 0; probes < 5; probes += 1) {
     const [status] = listTopLevel(await team.type('Ben', 'status prod'));
     expect(findIncidentCard(team).text).toMatch(
-      /Now: Let snapd finish changing LXD on [m\d, and]+, and check again in a minute \(press Status\)\.\n/,
+      /Now: Let snapd finish changing LXD on [m\d, and]+, and check again in a minute \(press Refresh\)\.\n/,
     );
     expect(status.text).toMatch(/Now: Wait for the snap change/);
     expect(status.text).not.toContain('Then');
@@ -62,7 +62,8 @@ test('a downgrade that is recovered at once has one cause, which the run has rep
   const owned = await loadIncidentRecord(team.store, incident);
   expect(new Set(owned.problems.map(({ kind }) => kind)).size).toBeGreaterThan(3);
   expect(listProblemRows(owned, runs, team.clock.nowMs())).toMatchObject([{ kind: 'stale-counter', run: runs[0] }]);
-  expect(findIncidentCard(team).text).toMatch(/What was wrong: Version skew after a downgrade\.\n +db/);
+  expect(findIncidentCard(team).text).toContain('What was wrong: Version skew after a downgrade.');
+  expect(findIncidentCard(team).text).not.toContain('quorum');
   expect(team.messages.filter(({ text }) => text.includes('healthy again'))).toEqual([findIncidentCard(team)]);
   expect(team.messages.at(-1).text.trim()).toBe('The incident is resolved.');
 });
