@@ -31,7 +31,7 @@ export interface TextForm {
   readonly inputs: readonly TextFormInput[];
 }
 
-export interface TextFormInput {
+interface TextFormInput {
   readonly name: string;
   readonly label: string;
   readonly hint: string;
