@@ -8,7 +8,7 @@ import type { IncidentRecord } from '../../domain/incident/incident-record.ts';
 import type { Incident } from '../../domain/incident/incident.ts';
 import { MAX_LEAD_UP_MS } from '../../domain/incident/lead-up.ts';
 import { err, ok, type Result } from '../../domain/common/result.ts';
-import { addInterruptions } from '../../domain/run/interruptions.ts';
+import { addInterruptions } from '../../domain/incident/interruptions.ts';
 import type { Run } from '../../domain/run/run.ts';
 import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
 import { findInterruptions } from '../../engine/execution/stored-interruptions.ts';

@@ -8,7 +8,7 @@ import type { Incident } from './incident.ts';
 import { listProblemRows, sortByHarm, type ProblemRow } from './problem-rows.ts';
 import { readTimelineRecord } from './timeline-record.ts';
 import { MINUTE_MS } from '../time/units.ts';
-import type { Interruptions } from '../run/interruptions.ts';
+import type { Interruptions } from './interruptions.ts';
 import type { Run } from '../run/run.ts';
 import { getStepKind } from '../run/steps.ts';
 import type { ChainLink } from '../timeline/timeline-chain.ts';
@@ -149,7 +149,9 @@ function listMembers({ members, entries }: ReportSubjectInput): readonly string[
 
 function getTimeRange(input: ReportSubjectInput, entries: readonly OrderedEntry[]): TimeRange | null {
   const first = entries[0]?.entry;
-  const last = entries.at(-1)?.entry;
+  // The report itself can be written days later.
+  const resolvedAt = input.incident?.resolved?.at ?? Infinity;
+  const last = entries.findLast(({ entry }) => entry.kind !== 'note' || entry.happenedAt <= resolvedAt)?.entry;
   if (first === undefined || last === undefined) return null;
   const to = isOngoing(input) ? Math.max(last.happenedAt, input.madeAt) : last.happenedAt;
   return { from: first.happenedAt, to };

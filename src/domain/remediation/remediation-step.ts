@@ -127,6 +127,9 @@ const HOST_REPAIRS: ReadonlySet<RemediationAction> = new Set([
   'fix-name-resolution',
 ]);
 
+/** A gate can pause a run for these. */
+const HOST_RISKS: ReadonlySet<Finding['kind']> = new Set(['space-low', 'reboot-unsafe', 'zfs-module-missing']);
+
 const DAEMON_REPAIRS: ReadonlySet<RemediationAction> = new Set([
   'start-daemon',
   'resume-daemon',
@@ -142,7 +145,7 @@ export function isNeededByRun(step: RemediationStep, run: StartedRun): boolean {
   if (declaresDead(run.strategy)) return false;
   if (action === 'open-cluster-port') return true;
   if (!run.isPaused) return action === 'reach-host' && findings.some((finding) => showsLostHost(finding, run));
-  if (HOST_REPAIRS.has(action) || findings.some(({ kind }) => kind === 'space-low')) return true;
+  if (HOST_REPAIRS.has(action) || findings.some(({ kind }) => HOST_RISKS.has(kind))) return true;
   if (action === 'investigate') return findings.some(({ kind }) => getProblemTraits(kind).service !== null);
   // During a change of versions, daemons fail or wait on members that the run has not touched.
   const isOwnFault = isOperation(run.strategy) && !members.some((member) => isInterrupted(member, run));

@@ -3,7 +3,7 @@ import * as z from 'zod';
 import { IMPACT_GROUPS } from '../../domain/cluster/impact.ts';
 import { parseJson } from '../../domain/common/json.ts';
 import type { ClusterObservation } from '../../domain/observation/observation.ts';
-import { advanceInterruptions, type Interruptions, movesInstances } from '../../domain/run/interruptions.ts';
+import { advanceInterruptions, type Interruptions, movesInstances } from '../../domain/incident/interruptions.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { META_KEYS } from '../../ports/meta-keys.ts';
 import type { Store } from '../../ports/store.ts';

@@ -18,7 +18,7 @@ import {
 } from '../../domain/incident/swimlanes.ts';
 import { isHostDown } from '../../domain/problems/sightings.ts';
 import { expectedDowntime } from '../../domain/run/downtime.ts';
-import { movesInstances } from '../../domain/run/interruptions.ts';
+import { movesInstances } from '../../domain/incident/interruptions.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { MINUTE_MS, type DurationRange } from '../../domain/time/units.ts';
 import { capitalize, inflect, listTruncated } from '../../text/grammar.ts';

@@ -142,7 +142,8 @@ function renderRows(
   };
   const drawn = subject.entries.flatMap(({ entry }) => {
     const { shape, row } = getSymbol(entry, subject);
-    return row === 'log' && detail !== 'whole' ? [] : { entry, shape, key: keyOf(entry, row) };
+    const isMinor = row === 'log' || entry.happenedAt > frame.range.to;
+    return isMinor && detail !== 'whole' ? [] : { entry, shape, key: keyOf(entry, row) };
   });
   const used = new Set(drawn.map(({ key }) => key));
   const addTitledLanes = (label: keyof typeof titled): void => {

@@ -12,13 +12,13 @@ import {
   toInstanceLabel,
   toProcessName,
 } from '../cluster/instances.ts';
-import { endStretch, type OwnedInstance, takeInstances } from '../incident/instance-downtime.ts';
+import { endStretch, type OwnedInstance, takeInstances } from './instance-downtime.ts';
 import { type AffectedInstance, mayBeStopped } from '../observation/known-problems.ts';
 import type { ClusterObservation } from '../observation/observation.ts';
 import type { Plan } from '../plan/plan.ts';
 import { listPlannedInstances } from '../plan/planned-instances.ts';
-import type { Run } from './run.ts';
-import { listRunSteps, type RunStep } from './steps.ts';
+import type { Run } from '../run/run.ts';
+import { listRunSteps, type RunStep } from '../run/steps.ts';
 
 interface Process {
   readonly name: string;
