@@ -471,14 +471,18 @@ export const STEP_TYPES: { readonly [K in StepKind]: StepType<StepParamsOf<K>> }
     effect: 'read',
     proves: 'serving',
     ...POLLED,
-    buildArguments: ({ run, revision }) => ({ run: requireRunId(run), revision: formatRevisionOrVersion(revision) }),
+    buildArguments: ({ run, revision, ifMoved }) => ({
+      run: requireRunId(run),
+      revision: formatRevisionOrVersion(revision),
+      'if-moved': ifMoved && 'yes',
+    }),
   },
   /** Waits until a member can forward requests to another member. */
   'await-peer': {
     effect: 'read',
     ...POLLED,
     isReverified: true,
-    buildArguments: ({ peer }) => ({ member: encodeMemberName(peer) }),
+    buildArguments: ({ peer, ifMoved }) => ({ member: encodeMemberName(peer), 'if-moved': ifMoved && 'yes' }),
   },
   /** Restores the member on which it runs after an evacuation. */
   restore: {

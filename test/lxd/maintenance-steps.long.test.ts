@@ -36,7 +36,9 @@ describe.skipIf(process.platform !== 'linux')('on a simulated member', () => {
     expect(m3.impact.filter(({ event }) => event === 'reboot-requested')).toHaveLength(1);
     expect(cluster.running('m3')).toEqual([]);
 
-    expect(await cluster.finish('m1', { kind: 'await-peer', peer: 'm3', waitS: 60 })).toBe('done');
+    const reconnect = { kind: 'await-peer', peer: 'm3', waitS: 60 } as const;
+    expect(await cluster.finish('m1', { ...reconnect, ifMoved: true })).toBe('done');
+    expect(await cluster.finish('m1', reconnect)).toBe('done');
     expect(await cluster.finish('m3', RESTORE)).toBe('done');
     expect(cluster.running('m3')).toEqual(['db3', 'web3']);
     expect(await cluster.finish('m3', { kind: 'settle', run: RUN, settleS: 1 })).toBe('done');

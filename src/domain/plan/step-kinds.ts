@@ -155,6 +155,8 @@ export type StepParams =
   /** Wait up to `waitS` after a reboot until LXD is ready with this revision, its storage pools and its networks. */
   | {
       readonly kind: 'await-online';
+      /** Wait for the heartbeat only if an evacuation has moved an instance. */
+      readonly ifMoved?: true;
       readonly run: RunId;
       readonly revision: string;
       readonly waitS: number;
@@ -162,7 +164,7 @@ export type StepParams =
       readonly isPackage?: true;
     }
   /** Wait up to `waitS` until the member can forward requests to `peer`. */
-  | { readonly kind: 'await-peer'; readonly peer: MemberName; readonly waitS: number }
+  | { readonly kind: 'await-peer'; readonly peer: MemberName; readonly waitS: number; readonly ifMoved?: true }
   /** Wait until `settleS` have passed since the restore, then check that the member's instances still run. */
   | { readonly kind: 'settle'; readonly run: RunId; readonly settleS: number }
   /**

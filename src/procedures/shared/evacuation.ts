@@ -169,10 +169,14 @@ export function buildStateStage(
 }
 
 /** A restore moves instances from any other member, so each must have reconnected to the member. */
-export function buildReconnectStage(context: PlannerContext, { member: peer }: ReachedMember): StageDraft {
+export function buildReconnectStage(
+  context: PlannerContext,
+  { member: peer }: ReachedMember,
+  condition: { readonly ifMoved?: true } = {},
+): StageDraft {
   return {
     members: inPhase(context, 'serving').filter(({ member }) => member !== peer),
-    paramsFor: () => ({ kind: 'await-peer', peer, waitS: RECONNECT_WAIT_S }),
+    paramsFor: () => ({ kind: 'await-peer', peer, waitS: RECONNECT_WAIT_S, ...condition }),
   };
 }
 

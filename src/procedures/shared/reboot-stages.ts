@@ -62,12 +62,14 @@ export function buildRebootStages(
     ...buildBeforeRebootStages(host, run, facts),
     { members, paramsFor: () => ({ kind: 'reboot', run, ...(!isConditional && { bootId }), waitS }) },
   ];
+  // Instances that have stayed on the host start without the other members, which take up to a heartbeat to reconnect.
   const restoring: readonly StageDraft[] = [
-    buildReconnectStage(context, host),
+    buildReconnectStage(context, host, { ifMoved: true }),
     {
       ...buildStateStage(context, 'restore', host),
       ...(options['move-instances'] && { gate: { ...gate, check: 'ok-to-restore' } }),
     },
+    buildReconnectStage(context, host),
     ...buildSiteCheckStages(context, host, 'after-start'),
     { members: settleS === 0 ? [] : members, paramsFor: () => ({ kind: 'settle', run, settleS }) },
   ];
@@ -81,6 +83,7 @@ export function buildRebootStages(
       paramsFor: () => ({
         kind: 'await-online',
         ...(!context.pkg.hasSnapd && { isPackage: true }),
+        ...(!isEvacuated(host) && { ifMoved: true }),
         run,
         revision,
         waitS,

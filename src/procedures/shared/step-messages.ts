@@ -113,7 +113,7 @@ export function formatStepTypeTitle(strategy: RunType, call: StepParams, pkg: Pa
     case 'await-online':
       return `Wait for ${pkg.product}, its storage pools and its networks`;
     case 'await-peer':
-      return `Wait for the other members to reconnect to ${call.peer}`;
+      return `Wait for the other members to reconnect to ${call.peer}${call.ifMoved ? ', if instances must move back' : ''}`;
     case 'restore':
       return 'Restore the member';
     case 'settle':

@@ -191,3 +191,9 @@ open_maintenance_dir() {
   mkdir -p "$MAINTENANCE_DIR" && chmod 0700 "$MAINTENANCE_DIR" || failed reason=folder
   exec 9<"$MAINTENANCE_DIR"
 }
+
+# Succeeds unless $is_only_if_moved is set, and the database shows that no evacuation has moved an instance.
+needs_other_members() {
+  [ -n "$is_only_if_moved" ] && count_rows instances_config "key='volatile.evacuate.origin'" || return 0
+  [ "$row_count" != 0 ]
+}

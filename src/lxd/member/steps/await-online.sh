@@ -1,5 +1,6 @@
 # Waits after a reboot until LXD is ready and its storage pools and networks are available, because LXD reports ready
 # without them, and until the leader has recorded a heartbeat, because instances cannot move to an offline member.
+# With if-moved=yes, it needs no heartbeat if no instance has to move back.
 # It must be the same revision as before: LXD's own version check skips an evacuated member.
 . lib/reboot-request.sh
 . lib/resources.sh
@@ -8,6 +9,7 @@ define_await_online() {
   describe any read
   required run is_run_id; run_id=$value
   required revision is_revision; planned_revision=$value
+  optional if-moved is_one_of yes; is_only_if_moved=$value
 }
 
 # Sets $newly_unavailable to the pools and networks that were available before the reboot, each preceded by a comma.
@@ -39,7 +41,7 @@ run_await_online() {
   while :; do
     if ! read_own_member; then
       set -- reason=not-ready
-    elif ! has_heartbeat_since_start; then
+    elif needs_other_members && ! has_heartbeat_since_start; then
       set -- reason=no-heartbeat
     elif ! list_newly_unavailable; then
       set -- reason=no-answer
