@@ -44,11 +44,15 @@ require_dpkg_lock() {
   await_dpkg_lock "$wait_s" || fail_with_apt_error dpkg-locked
 }
 
-# await_dpkg_lock SECONDS: if it fails, apt's log names the holder.
+# await_dpkg_lock SECONDS: if it fails, apt's log names the holder. apt's error after a timeout does not, so a last
+# attempt does not wait.
 await_dpkg_lock() {
-  # shellcheck disable=SC2086 # The options are split on purpose.
-  apt-get $APT_OPTIONS -o "DPkg::Lock::Timeout=$1" check >"$APT_LOG" 2>&1
-  ! grep -qE '^E: (Could not get|Unable to acquire).* lock' "$APT_LOG"
+  for lock_wait_s in "$1" 0; do
+    # shellcheck disable=SC2086 # The options are split on purpose.
+    apt-get $APT_OPTIONS -o "DPkg::Lock::Timeout=$lock_wait_s" check >"$APT_LOG" 2>&1
+    grep -qE '^E: (Could not get|Unable to acquire).* lock' "$APT_LOG" || return 0
+  done
+  return 1
 }
 
 # A member that already has the version may still be running the apt that installed it, which waits for the others.
