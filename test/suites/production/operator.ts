@@ -7,7 +7,7 @@ import { expect } from 'vitest';
 import { LINE_SCHEMA } from '../../../src/json/documents.ts';
 import { CLI } from '../../support/runner/build.ts';
 import { asLogin } from '../../support/system/login.ts';
-import { type Data, type DataOf, transcribe } from '../../support/lab/console.ts';
+import { type Data, type DataOf, extractApproval, transcribe } from '../../support/lab/console.ts';
 
 export interface Answer<K extends Data['kind']> {
   readonly data: DataOf<K>;
@@ -65,7 +65,7 @@ export class Operator {
 
   /** A second person approves with the command on the plan's card. The run must succeed without a pause. */
   async approve({ data: { run }, card }: Answer<'plan'>, dead = ''): Promise<Answer<'run'>> {
-    const approval = new RegExp(`approve ${run}[\\w ,-]*`).exec(card)?.[0].replace('NAMES', dead) ?? 'approve';
+    const approval = extractApproval(run, card).replace('NAMES', dead);
     const hasStopped = (data: Data): boolean =>
       data.kind === 'run' ? data.run === run && !IN_PROGRESS.includes(data.state) : data.kind === 'problem';
     const end = await this.#sendAsApprover(approval, hasStopped);
@@ -74,8 +74,11 @@ export class Operator {
   }
 
   /** Returns once the run waits for its start time. */
-  async approveScheduled({ data: { run } }: Answer<'plan'>): Promise<void> {
-    await this.#sendAsApprover(`approve ${run}`, (data) => data.kind === 'run' && data.state === 'approved');
+  async approveScheduled({ data: { run }, card }: Answer<'plan'>): Promise<void> {
+    const isAnswer = (data: Data): boolean =>
+      data.kind === 'run' ? data.state === 'approved' : data.kind === 'problem';
+    const answer = await this.#sendAsApprover(extractApproval(run, card), isAnswer);
+    expect(answer.data.kind, answer.card).toBe('run');
   }
 
   async close(): Promise<void> {

@@ -208,8 +208,15 @@ function formatDetails(data: Data | null): string {
 
 /** Returns the command for the approval that the plan's card shows. */
 export function findApproval(planned: ConsoleResult): string {
-  const card = JSON.stringify(planned.lines.map(({ message }) => message));
-  return new RegExp(`approve ${requireLastData(planned, 'plan').run}[\\w -]*`).exec(card)?.[0] ?? 'approve';
+  return extractApproval(
+    requireLastData(planned, 'plan').run,
+    JSON.stringify(planned.lines.map(({ message }) => message)),
+  );
+}
+
+/** `card` is a message as JSON text. */
+export function extractApproval(run: string, card: string): string {
+  return new RegExp(`approve ${run}[\\w ,-]*`).exec(card)?.[0] ?? 'approve';
 }
 
 /** LOCKSTEP_LAB_TRANSCRIPT names a file that receives every line that a console prints. */
