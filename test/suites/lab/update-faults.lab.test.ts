@@ -27,6 +27,8 @@ import { BOOT_FILLER, DRIVER_PACKAGE, offerUpdate } from '../../tools/lab/update
 
 const ALL = ['m1', 'm2', 'm3'];
 const APT = 'DEBIAN_FRONTEND=noninteractive apt-get -qy';
+/** apt's cache misses a change to dpkg's status within one second that keeps its size, as a dummy's update does. */
+const LIST_PENDING = 'apt-get -s -o Dir::Cache::pkgcache= upgrade --with-new-pkgs | sed -n /^Inst/p';
 
 let lab: Lab;
 let config: string;
@@ -84,11 +86,7 @@ async function request() {
       expect(await readHosts()).toEqual(expected);
     },
     async expectUpdated(rebooted: readonly string[]): Promise<void> {
-      expect(await runOnAll(lab, `dpkg --audit; ${APT} -s upgrade --with-new-pkgs | sed -n /^Inst/p`)).toEqual([
-        '',
-        '',
-        '',
-      ]);
+      expect(await runOnAll(lab, `dpkg --audit; ${LIST_PENDING}`)).toEqual(['', '', '']);
       expect(
         await listRebooted(
           lab,
@@ -222,9 +220,11 @@ test('a new kernel without the ZFS module is not booted until the module is buil
 
   const paused = await approve();
   const kernel = await lab.must(order[0], "ls /boot | sed -n 's/^vmlinuz-//p' | sort -V | tail -n 1");
-  expectPaused(paused, { kind: 'zfs-module-missing' }, order[0], kernel);
+  expectPaused(paused, { code: 'not-ok-to-stop' }, order[0], kernel, 'ZFS');
   await expectChangedOnly(order[0]);
 
+  const { findings } = requireLastData(await type('alice', 'status lab'), 'status');
+  expect(findings.map(({ kind }) => kind)).toContain('zfs-module-missing');
   await runOnAll(lab, `${APT} install linux-headers-${kernel}`);
   expectSucceeded(await retry());
   await expectUpdated(ALL);
