@@ -5,8 +5,8 @@
  */
 import { loadavg } from 'node:os';
 import { newDirectory, removeDirectories, writeConfig } from '../../support/lab/cluster.ts';
-import { formatConsoleResult, requireLastData, runConsole } from '../../support/lab/console.ts';
-import { readBootIds, readVersions } from '../../support/lab/host-updates.ts';
+import { findApproval, formatConsoleResult, requireLastData, runConsole } from '../../support/lab/console.ts';
+import { listRebooted, readBootIds, readVersions } from '../../support/lab/host-updates.ts';
 import { ensureBuilt } from '../../support/runner/build.ts';
 import { type Lab, startLab } from '../lab/lab.ts';
 import { runOnAll, startMirror } from '../lab/updates/mirror.ts';
@@ -20,7 +20,7 @@ const MAX_RATIO_TO_USUAL_PLAY = 0.5;
 const MAX_RATIO_TO_TUNED_PLAY = 1.1;
 const CONTAINER_BYTES = 1_000_000_000;
 
-const CONTENDERS = ['update-hosts', 'evacuate-first', 'upgrade-first'] as const;
+const CONTENDERS = ['upgrade-first', 'update-hosts', 'evacuate-first'] as const;
 
 type Contender = (typeof CONTENDERS)[number];
 
@@ -83,7 +83,7 @@ async function measure(lab: Lab, contender: Contender): Promise<Turn> {
   await lab.waitUntil('every instance is back', async () => (await readPlacement()) === placement, 60);
   const downtimes = [...monitor.stop().values()];
 
-  if ((await readBootIds(lab)).some((id) => bootIds.includes(id))) {
+  if ((await listRebooted(lab, bootIds)).length < lab.members.length) {
     throw new Error(`${contender} did not reboot every host`);
   }
   const load = loadavg()[0].toFixed(1);
@@ -105,7 +105,8 @@ async function prepareLockstep(lab: Lab): Promise<PreparedRun> {
   const data = newDirectory();
   return {
     async run() {
-      const end = await runConsole({ config, data, as: 'alice', commands: ['update-hosts lab', '/as bob', 'approve'] });
+      const planned = await runConsole({ config, data, as: 'alice', commands: ['update-hosts lab'] });
+      const end = await runConsole({ config, data, as: 'bob', commands: [findApproval(planned)] });
       if (requireLastData(end, 'run').state !== 'succeeded') throw new Error(formatConsoleResult(end).slice(-3000));
     },
     logDetails: () => logStepTimes(config, data),
@@ -119,7 +120,7 @@ async function preparePlay(lab: Lab, play: Play): Promise<PreparedRun> {
 
 function printResults(turns: readonly Turn[], rounds: number): boolean {
   const compare = (title: string, key: 'downtimeMs' | 'totalMs', limits: readonly (number | null)[]): boolean => {
-    const [lockstep, ...plays] = CONTENDERS.map(
+    const [lockstep, ...plays] = ['update-hosts', 'evacuate-first', 'upgrade-first'].map(
       (name): Series => ({ name, ms: turns.filter(({ contender }) => contender === name).map((turn) => turn[key]) }),
     );
     const ratios = plays.map((play, index) =>
