@@ -248,6 +248,7 @@ describe('reboot', () => {
     'await-online m2',
     'await-peer m1 m3',
     'restore m2',
+    'await-peer m1 m3',
     'settle m2',
   ];
 
@@ -318,7 +319,7 @@ describe('reboot', () => {
     const { cluster } = buildInput({});
     const reboot = { returnTimeoutS: 300, settleS: 0, evacuationTimeoutS: 900 };
     const { stages } = requirePlan(plan('reboot m2', { input: { cluster: { ...cluster, reboot } } }));
-    expect(stages.map(({ steps }) => steps[0].call.waitS)).toEqual([900, 300, 300, 180, 900]);
+    expect(stages.map(({ steps }) => steps[0].call.waitS)).toEqual([900, 300, 300, 180, 900, 180]);
   });
 
   test('announces the outage in a cluster of two', () => {

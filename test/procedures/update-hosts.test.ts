@@ -85,8 +85,8 @@ describe('update-hosts', () => {
     );
     expect([impact.action, ...impact.warnings]).toMatchInlineSnapshot(`
       [
-        "Install 2 packages (2 security) on each of m1 and m2; 1 package (0 security) on m3. That includes kernel 6.12.2-amd64 and OpenSSL. The run takes the hosts one at a time and the leader m1 last, and reboots each if that is due. Expected to reboot: m1 and m2.",
-        "Left out: incus-base (the daemon, Ceph and OVN need an upgrade of their own); 1 update that is not for security. A security update stays pending for incus-base. Use "upgrade" for LXD.",
+        "Install 2 packages (2 security) on each of m1 and m2; 1 package (0 security) on m3, one host at a time. Notable: kernel 6.12.2-amd64 and OpenSSL. Expected to reboot: m1 and m2.",
+        "Left out: incus-base (security) and 1 non-security update. Use "upgrade" for LXD.",
       ]
     `);
   });

@@ -149,12 +149,15 @@ function listMembers({ members, entries }: ReportSubjectInput): readonly string[
 
 function getTimeRange(input: ReportSubjectInput, entries: readonly OrderedEntry[]): TimeRange | null {
   const first = entries[0]?.entry;
-  // The report itself can be written days later.
-  const resolvedAt = input.incident?.resolved?.at ?? Infinity;
-  const last = entries.findLast(({ entry }) => entry.kind !== 'note' || entry.happenedAt <= resolvedAt)?.entry;
+  const last = entries.findLast(({ entry }) => !isAboutReport(entry))?.entry;
   if (first === undefined || last === undefined) return null;
   const to = isOngoing(input) ? Math.max(last.happenedAt, input.madeAt) : last.happenedAt;
   return { from: first.happenedAt, to };
+}
+
+/** The report itself can be written days later. */
+function isAboutReport({ kind, says: [payload] = [] }: TimelineEntry): boolean {
+  return kind === 'note' && payload !== undefined && 'incident' in payload;
 }
 
 function isOngoing({ kind, incident, runs }: ReportSubjectInput): boolean {

@@ -1,4 +1,5 @@
 /** Builds assessments by hand, and plays them through the monitoring decisions and the stored state. */
+import { formatCutOff } from '../../../src/messages/probe-changes.ts';
 import { parseWatchState, serializeWatchState } from '../../../src/app/problems/stored-notices.ts';
 import type { Alert, Assessment } from '../../../src/domain/watch/assessment.ts';
 import { decideNotifications } from '../../../src/domain/watch/decide.ts';
@@ -71,7 +72,10 @@ export function play(probes: readonly Probe[], from = INITIAL_WATCH_STATE) {
       announced: new Set(),
     };
     // The incident opens with the first alert, and stays open until its all-clear.
-    owned = state.badSince === null ? EMPTY_INCIDENT_RECORD : advanceIncidentRecord(owned, change);
+    owned =
+      state.badSince === null
+        ? EMPTY_INCIDENT_RECORD
+        : advanceIncidentRecord(owned, { ...change, sightings: [], formatCutOff });
     const incident = { state: 'open', owned };
     const decision = decideNotifications(state, record, assessment, { ...UNMUTED, incident, ...probe });
     owned = takeProblems(owned, record, decision.notifications[0]?.problems ?? []);
