@@ -57,7 +57,7 @@ export function formatPastCondition(condition: ImpactGroup, count: number): stri
 }
 
 /** `downtimes` are those of a resolved incident. */
-export function formatStillDown(downtimes: readonly InstanceDowntime[]): string | null {
+function formatStillDown(downtimes: readonly InstanceDowntime[]): string | null {
   const { down, unknown } = summarizeDowntimes(downtimes.filter(({ isOngoing }) => isOngoing));
   const group = { names: [...down.names, ...unknown.names], count: down.count + unknown.count };
   if (group.count === 0) return null;

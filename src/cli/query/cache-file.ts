@@ -3,6 +3,7 @@ import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node
 import { join } from 'node:path';
 import type * as z from 'zod';
 import { sha256 } from '../../domain/common/canonical-json.ts';
+import { isRecord } from '../../domain/common/json.ts';
 import type { Log } from '../../ports/system.ts';
 
 export interface CacheOptions {
@@ -27,8 +28,8 @@ export function createCacheFiles<Content>(
   return {
     read(key) {
       try {
-        const file = JSON.parse(readFileSync(getPath(key), 'utf8'));
-        return file.version === version ? schema.parse(file[name]) : null;
+        const file: unknown = JSON.parse(readFileSync(getPath(key), 'utf8'));
+        return isRecord(file) && file['version'] === version ? schema.parse(file[name]) : null;
       } catch (error) {
         log.debug('no cached measurements', { name, key, error: String(error) });
         return null;

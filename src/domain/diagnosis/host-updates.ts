@@ -19,7 +19,7 @@ export const UNKNOWN_UPDATES_REASONS = [
   'no-lists',
   'stale-lists',
 ] as const;
-export type UnknownUpdatesReason = (typeof UNKNOWN_UPDATES_REASONS)[number];
+type UnknownUpdatesReason = (typeof UNKNOWN_UPDATES_REASONS)[number];
 
 export interface UpdateCount {
   /** Includes the security updates. */
@@ -32,7 +32,7 @@ export type UnknownUpdates =
   | { readonly kind: 'unknown'; readonly reason: 'read-failed'; readonly error: string }
   | { readonly kind: 'unknown'; readonly reason: 'stale-lists'; readonly listsDate: number };
 
-export type PendingUpdates =
+type PendingUpdates =
   | { readonly kind: 'known'; readonly counts: Readonly<Record<UpdateScope, UpdateCount>>; readonly listsDate: number }
   | UnknownUpdates;
 

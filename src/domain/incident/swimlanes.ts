@@ -58,11 +58,6 @@ export function isDowntime({ state, isUnrelated }: StateSegment): boolean {
   return isDownState(state) && isUnrelated !== true;
 }
 
-export function isLastSeenDown({ segments }: Swimlane): boolean {
-  const last = segments.findLast(({ state }) => state !== 'unknown');
-  return last !== undefined && isDowntime(last);
-}
-
 /** Builds one swimlane per member, including members without any known state. */
 export function buildSwimlanes(subject: ReportSubject): readonly Swimlane[] {
   const { members, states, cluster } = subject;

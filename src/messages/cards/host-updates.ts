@@ -1,4 +1,5 @@
 /** What the status card and the overview say about the hosts' pending updates. */
+import { assertNever } from '../../domain/common/assert-never.ts';
 import { groupBy } from '../../domain/common/group-by.ts';
 import type { HostUpdates, UnknownUpdates, UpdateCount } from '../../domain/diagnosis/host-updates.ts';
 import type { UpdateScope } from '../../domain/observation/host-updates.ts';
@@ -60,6 +61,8 @@ function formatUnknown(cluster: string, unknown: UnknownUpdates, now: number): s
       return 'apt has no package lists of a security suite. Run "apt-get update" there, and check its sources.';
     case 'stale-lists':
       return `the package lists are ${formatElapsed(now - unknown.listsDate)} old. Run "apt-get update" there.`;
+    default:
+      return assertNever(unknown);
   }
 }
 
@@ -99,11 +102,11 @@ export function listUpdatesLines(
   const counted = [...listPendingLines(cluster, hosts), ...listLeftOutLines(hosts, product)];
   const known = hosts.filter(({ pending }) => pending.kind === 'known');
   const none = `No pending updates${known.length === hosts.length ? '' : ` on ${formatMembers(known)}`}.`;
-  const unknown = groupBy(listUnknown(hosts), ({ unknown }) => unknown.reason).flatMap((group) => {
+  const unknownLines = groupBy(listUnknown(hosts), ({ unknown }) => unknown.reason).flatMap((group) => {
     const reason = group[0] && formatUnknown(cluster, group[0].unknown, now);
     return reason === undefined ? [] : [{ text: `Pending updates are unknown on ${formatMembers(group)}: ${reason}` }];
   });
-  return [...(counted.length === 0 && known.length > 0 ? [{ text: none }] : counted), ...unknown];
+  return [...(counted.length === 0 && known.length > 0 ? [{ text: none }] : counted), ...unknownLines];
 }
 
 /** The remarks of a cluster's row in the overview. */

@@ -73,7 +73,9 @@ test('an unrelated run neither mitigates an incident nor gets credit for it', as
   expect(await team.listIncidents()).toMatchObject([{ state: 'open' }]);
   repairHost(prod, prod.member('m5'));
   await team.watch(5);
-  expect(await team.readReport((await team.listIncidents())[0])).toMatch(/## Summary\n\n[^\n]* instances were down\.\n.*\| m5 is down \|.*\| Restarted LXD on m2 \(took \d+ s\) \|/s);
+  expect(await team.readReport((await team.listIncidents())[0])).toMatch(
+    /## Summary\n\n[^\n]* instances were down\.\n.*\| m5 is down \|.*\| Restarted LXD on m2 \(took \d+ s\) \|/s,
+  );
 });
 
 test("a user's incident about something else is left to users", async () => {
@@ -120,9 +122,7 @@ test("a person's title replaces that of the worst problem, also after the resolu
   await team.watch(5);
   expect(await team.type('Dan', 'incident title mine')).toMatchObject([saying(/operator/)]);
   await team.type('Ada', 'incident title prod "PDU 4 failed in rack B"');
-  expect(await team.readReport((await team.listIncidents())[0])).toMatch(
-    /^# .*: PDU 4 failed in rack B\n/,
-  );
+  expect(await team.readReport((await team.listIncidents())[0])).toMatch(/^# .*: PDU 4 failed in rack B\n/);
 });
 
 test.for(['prod', 'ci'])('a cut of the link gets its own card, and leaves that of a dead host in %s', async (name) => {

@@ -78,7 +78,9 @@ function setUp(m1 = {}) {
       await flushEventLoop();
     },
     status: async () => {
-      const { message, data } = (await world.type('alice', 'status prod')).find(({ data }) => data?.kind === 'status');
+      const { message, data } = (await world.type('alice', 'status prod')).find(
+        (reply) => reply.data?.kind === 'status',
+      );
       expect(countCardLines(message)).toBeLessThanOrEqual(MAX_CARD_LINES.status);
       return { text: JSON.stringify(message), findings: data.findings, m1: data.hosts[0] };
     },

@@ -79,13 +79,13 @@ async function request() {
     order: steps.flatMap(({ id, member }) => (id.endsWith('-install-updates') ? member : [])),
     approve: () => type('bob', findApproval(planned)),
     /** Only these members have other packages, no host has rebooted, and no instance has stopped. */
-    async expectChangedOnly(...members: readonly string[]): Promise<void> {
+    expectChangedOnly: async (...members: readonly string[]): Promise<void> => {
       const expected = before.map((host) =>
         members.includes(host.member) ? { ...host, versions: expect.not.stringContaining(host.versions) } : host,
       );
       expect(await readHosts()).toEqual(expected);
     },
-    async expectUpdated(rebooted: readonly string[]): Promise<void> {
+    expectUpdated: async (rebooted: readonly string[]): Promise<void> => {
       expect(await runOnAll(lab, `dpkg --audit; ${LIST_PENDING}`)).toEqual(['', '', '']);
       expect(
         await listRebooted(
