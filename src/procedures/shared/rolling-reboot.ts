@@ -96,18 +96,22 @@ function guardUnread(context: PlannerContext, member: MemberName): readonly Reas
 
 /**
  * A host that is not expected to reboot need not be able to, because its gate protects it. A scheduled request asks it
- * of all hosts, so that the requester can remove an obstacle in time.
+ * of all hosts, so that the requester can remove an obstacle in time. The plan must name the instances of every host, so
+ * a host on which they are unread is refused in any case.
  */
 export function guardHosts(context: PlannerContext, request: HostRequest, forecast: RebootForecast): readonly Reason[] {
   const { options } = request;
   const hosts = selectHosts(context, request);
   const stopping = hosts.filter((host) => context.input.isScheduled || (forecast(host) ?? 'reboot') === 'reboot');
+  const guarded = hosts.filter(
+    (host) => stopping.includes(host) || assessHost(context, host.member, options).fates === null,
+  );
   const allowsOutage = context.members.length <= MAX_MEMBERS_WITH_ONE_VOTER;
   return [
     ...refuseMembersIf(hosts, (one) => findFacts(context, one)?.bootId === null, 'probe-incomplete', 'boot-unread'),
     ...refuseMembersIf(hosts, (one) => findRevision(one) === null, 'probe-incomplete', 'version-unread'),
     ...hosts.flatMap(({ member }) => guardSiteChecks(context, member)),
-    ...stopping.flatMap(({ member }) => guardHost(context, member, { allowsOutage, options })),
+    ...guarded.flatMap(({ member }) => guardHost(context, member, { allowsOutage, options })),
     ...hosts
       .filter((host) => !isEvacuated(host))
       .flatMap(({ member }) => guardReturningDisks(context, member, options, 'recover-first')),

@@ -17,7 +17,7 @@ SUCCESS_FILE="$STAGING_DIR/succeeded"
 # installs the packages by itself.
 INSTALLER_DELAY_S=1800
 # dpkg can run a failed script twice, which must fit in the time that install-staged waits.
-SCRIPT_TIMEOUT_S=300
+UPGRADE_SCRIPT_TIMEOUT_S=300
 
 write_installer() {
   are_packages_installed
@@ -33,7 +33,7 @@ write_installer() {
     PROC "$PROC" \
     RESTART_TIME_FILE "$RESTART_TIME_FILE" \
     SUCCESS_FILE "$SUCCESS_FILE" \
-    SCRIPT_TIMEOUT_S "$SCRIPT_TIMEOUT_S"
+    SCRIPT_TIMEOUT_S "$UPGRADE_SCRIPT_TIMEOUT_S"
 }
 
 is_installer_active() { is_unit_busy "$INSTALLER_UNIT"; }
