@@ -1,4 +1,5 @@
 /** A command belongs to the thread or channel in which it was typed. */
+import { once } from 'node:events';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { COMMANDS } from '../../commands/index.ts';
 import { recover } from '../../commands/recover.ts';
@@ -7,7 +8,7 @@ import { createInbound } from '../../src/app/inbound/inbound.ts';
 import { formatCommandLine, type Command } from '../../src/app/parser/command-definition.ts';
 import { isMemberParam } from '../../src/app/parser/member-arguments.ts';
 import type { Fields } from '../../src/app/parser/parse-fields.ts';
-import { beginPreparation, endPreparation } from '../../src/app/run/preparations.ts';
+import { runPreparation } from '../../src/app/run/preparations.ts';
 import { requireClusterName, requireRunId } from '../../src/domain/common/ids.ts';
 import type { ClusterConfig } from '../../src/domain/observation/cluster-config.ts';
 import type { Run } from '../../src/domain/run/run.ts';
@@ -308,14 +309,18 @@ describe.each(['slack', 'discord'] as const)('three clusters with open runs in o
 
   test("cancels only the staging of the thread's cluster", async () => {
     await world.type('reject ci');
-    const ci = requireClusterName('ci');
-    const signal = beginPreparation(world.deps, ci)!;
+    const ci = world.deps.clusters.find(({ name }) => name === 'ci');
+    let signal!: AbortSignal;
+    const staging = runPreparation({ deps: world.deps, address: { platform } }, ci, 'Not staged', async (aborted) => {
+      signal = aborted;
+      await once(aborted, 'abort');
+    });
     expect(await ask('abort', await THREADS.incident('staging'))).toContain('Aborted run');
     await world.type('abort', await THREADS.run('ci'));
     expect(signal.aborted).toBe(false);
     await world.type('abort', await THREADS.status('ci'));
     expect(signal.aborted).toBe(true);
-    endPreparation(world.deps, ci, signal);
+    await staging;
   });
 
   test('binds the thread of a notification, and of a status card', async () => {

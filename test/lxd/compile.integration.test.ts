@@ -79,6 +79,10 @@ const STEP_PARAMS: readonly StepParams[] = [
   { kind: 'check-upgraded', ...SNAP_STEP },
   { kind: 'check-resources', member: 'm1', waitS: 60 },
   { kind: 'tidy-upgrade', ...SNAP_STEP },
+  { kind: 'verify-updates', sha256: 'a'.repeat(64) },
+  { kind: 'install-updates', run: RUN, sha256: 'a'.repeat(64), waitS: 3600 },
+  { kind: 'tidy-updates' },
+  { kind: 'site-check', run: RUN, name: 'before-stop', waitS: 600 },
 ];
 
 function toPlan(call: StepParams) {

@@ -46,6 +46,8 @@ const ARGUMENTS: Record<string, readonly [string, RegExp]> = {
   healing: ['30', NUMBERS],
   held: ['yes', /^(?:yes|no)$/],
   installation: ['ops', /^[A-Za-z0-9][A-Za-z0-9.-]*$/],
+  'if-moved': YES,
+  'services-only': YES,
   'in-service': YES,
   'keep-store-blocked': YES,
   kill: YES,

@@ -54,7 +54,7 @@ test('a lost quorum that stopped daemons explain is in the JSON and in explain, 
   const [incident] = await team.listIncidents();
   const [summary] = (await team.readReport(incident)).split('<details>');
   expect(summary).not.toContain('The database has no quorum');
-  expect(summary).toContain('No repair was recorded.');
+  expect(summary).toContain('| LXD has failed on m2 and m3 |');
 });
 
 test('a second fault is one reply in the thread, which calls people and names the instances', async () => {
@@ -193,7 +193,7 @@ test('the incident of an evacuated host says who may be working on it, and is no
   expect(card.text.replaceAll(/\s+/g, ' ')).toMatch(/The outage is over\..*Still open: m2 is evacuated/);
 });
 
-test('planned work that awaits approval is neither on the card of an outage nor a fix in its report', async () => {
+test('planned work that awaits approval is not on the card of an outage, and is still open in its report', async () => {
   const team = await startTeam('prod');
   team.sites.prod.poolFreeGib.m3 = 0;
   const [card] = listCalls(await team.watch(6));
@@ -204,10 +204,8 @@ test('planned work that awaits approval is neither on the card of an outage nor 
   expect(card.text).toContain('Now: Delete snapshots');
   const [summary] = (await team.readReport((await team.listIncidents()).at(-1))).split('<details>');
   expect(await team.store.listRuns({})).toMatchObject([{ state: 'awaiting-approval' }]);
-  expect(summary).not.toContain('asked to');
-  expect(summary).toMatch(
-    /storage on m3 could not write[^]*is full on m3: .*db3.* cannot write[^]*up to about 4 min late/,
-  );
+  expect(summary).toMatch(/## Still open[^]*The run to restart LXD on m2 .* Awaiting approval/);
+  expect(summary).toMatch(/is full on m3: .*db3.* cannot write[^]*could not write[^]*up to about 4 min late/);
 });
 
 test('a member that still waits for the lost leader is not blamed, and is no problem of the resolved incident', async () => {
@@ -221,5 +219,5 @@ test('a member that still waits for the lost leader is not blamed, and is no pro
 
   repairHost(site, site.member('m1'));
   await team.watch(4);
-  expect(card.text).toContain('What was wrong: m1 is down.');
+  expect(card.text).toContain('What was wrong: m1 is cut off from the cluster.');
 });

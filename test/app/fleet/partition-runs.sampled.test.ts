@@ -20,11 +20,17 @@ import {
 const MEMBERS = IS_LONG_SUITE ? ['m1', 'm2', 'm3'] : ['m3'];
 const CASES = RUN_TYPES.flatMap((type) => MEMBERS.map((member) => [type, member]));
 
+/** The run skips the stages of a reboot that is not due. */
+function listExpectedStages({ stages, operation }) {
+  const isDue = (name) => operation.details.hosts.some((host) => host.member === name && host.expected === 'reboot');
+  return stages.filter(({ ifRebootDue }) => ifRebootDue?.some(isDue) ?? true);
+}
+
 /** Returns the number of the plan's stages. By default, the cut begins halfway through them. */
 async function expectNoLoss(type: string, member: string, index?: number): Promise<number> {
   const { team, isPlanned, text } = await request(REQUESTS[type], []);
   expect(isPlanned, text).toBe(true);
-  const { stages } = (await findNewestRun(team)).plan;
+  const stages = listExpectedStages((await findNewestRun(team)).plan);
   const stage = stages[index ?? Math.floor((stages.length - 1) / 2)];
   const inject = (): void => cutOff(team.sites.prod, member);
   const outageS = await measureOutageAfterFault(team, stage, inject, REQUESTS[type].confirm);

@@ -28,7 +28,9 @@ test('one approval updates all hosts, and reboots only those on which that is du
   expect(hosts.getPackages('m1').outdatedServices).toEqual([]);
   expect(hosts.getPackages('m2').runningKernel).toBe('6.8.0-83-generic');
   expect(hosts.listStaging()).toEqual([]);
-  expect(card.text).toMatch(/m3: 2 packages installed, no reboot was due.*sudoers\.dpkg-dist.*pending: ceph-common/);
+  expect(card.text).toMatch(
+    /m3: 2 packages installed, no reboot was due.*sudoers\.dpkg-dist.*Still pending.*ceph-common/s,
+  );
 });
 
 test('updates that need no reboot stop no instance, and call no site check', async () => {
@@ -62,7 +64,9 @@ test('a mirror that has moved on, and packages that were updated or held meanwhi
   await hosts.approve();
   expect(await hosts.readState()).toBe('succeeded');
   expect([installed.curl.version, installed.sudo.version]).toEqual(['8.5.0-3', '1.9.16-1']);
-  expect(card.text).toMatch(/1 package installed.*up to date: sudo.*keeps back: tzdata.*pending: curl and tzdata/);
+  expect(card.text).toMatch(
+    /1 package installed.*up to date on m2: sudo.*not installed: tzdata.*pending on m2: curl and tzdata/s,
+  );
 });
 
 test('a dry run shows the plan, and neither stages a file nor leaves a run', async () => {
@@ -164,7 +168,7 @@ describe('a failure on the first host', () => {
     await hosts.team.type('Ada', 'abort');
     await hosts.team.watch(31);
     expect(await hosts.readState()).toBe('aborted');
-    expect(hosts.card.text).toMatch(/partly installed on m2/);
+    expect(hosts.card.text).toMatch(/Do not reboot m2 .* partly installed/);
     expect(hosts.listHosts('apt-started')).toEqual(['m2']);
     expect(hosts.listStaging()).toEqual([]);
     expect((await hosts.request('update-hosts prod')).text).toMatch(/Cannot update.*linux-image/s);

@@ -122,7 +122,7 @@ test('a mirror that has moved on, and a newer version that is already installed,
   expectSucceeded(end);
   const [m1, m2, m3] = (await runOnAll(lab, 'cat /usr/share/lab-notes/version')).map(Number);
   expect([m1, m2, m3]).toEqual([newest - 1, newest, newest - 1]);
-  expect(getRunCardJson(end)).toMatch(/pending: lab-notes/);
+  expect(getRunCardJson(end)).toMatch(/Still pending on m[13] and m[13]: lab-notes/);
   await runOnAll(lab, `${APT} install lab-notes`);
 });
 

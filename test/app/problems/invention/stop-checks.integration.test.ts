@@ -26,6 +26,7 @@ function buildParts(member: string): ProbeParts {
       workload: readWorkloadResponse(HOSTS.world, HOSTS.member(member)),
       links: '',
       inhibitors: '',
+      outdated: '',
       ceph: 'osds 1\nmonitors a',
       'ceph-osd': '',
       'ceph-mon': '',
