@@ -7,14 +7,16 @@ import { isoTime } from '../../text/time.ts';
 import { mono, note } from '../build.ts';
 import type { Block } from '../message.ts';
 
+/** During a run, the card does not offer `update-hosts`, because the request would be refused. */
 export function hostUpdatesBlocks(
   cluster: string,
   hosts: readonly HostUpdates[],
-  pkg: Packaging,
-  now: number,
+  { pkg, hasActiveRun, now }: { readonly pkg: Packaging; readonly hasActiveRun: boolean; readonly now: number },
 ): readonly Block[] {
-  return listUpdatesLines(cluster, hosts, pkg.product, now).map(({ text, command }) =>
-    command === undefined ? note(text) : note(text, mono(`/lxd ${command}`)),
+  return listUpdatesLines(cluster, hosts, pkg.product, now).map(({ text, offer }) =>
+    offer === undefined || hasActiveRun
+      ? note(text)
+      : note(`${text} ${offer.purpose}: `, mono(`/lxd ${offer.command}`)),
   );
 }
 

@@ -117,8 +117,9 @@ export function statusMessage(view: StatusView): Message {
 }
 
 /** The card of an outage has no room for them. */
-function updatesBlocks({ cluster, diagnosis, hosts = [], at }: StatusView): readonly Block[] {
-  return getDiagnosisTone(diagnosis) === 'danger' ? [] : hostUpdatesBlocks(cluster, hosts, getPackaging(diagnosis), at);
+function updatesBlocks({ cluster, diagnosis, hosts = [], run = null, at }: StatusView): readonly Block[] {
+  if (getDiagnosisTone(diagnosis) === 'danger') return [];
+  return hostUpdatesBlocks(cluster, hosts, { pkg: getPackaging(diagnosis), hasActiveRun: run !== null, now: at });
 }
 
 const MAX_ACCEPTED = 3;

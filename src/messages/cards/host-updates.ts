@@ -9,7 +9,7 @@ import { formatElapsed } from '../../text/time.ts';
 export interface UpdatesLine {
   readonly text: string;
   /** The Lockstep command that follows the text. */
-  readonly command?: string;
+  readonly offer?: { readonly purpose: string; readonly command: string };
 }
 
 interface HostCount extends UpdateCount {
@@ -78,8 +78,8 @@ function listPendingLines(cluster: string, hosts: readonly HostUpdates[]): reado
   if (counts.length === 0) return [];
   const text = `Pending updates: ${formatCounts(counts)}.`;
   return counts.some(({ security }) => security > 0)
-    ? [{ text: `${text} To install the security updates: `, command: `update-hosts ${cluster} --security` }]
-    : [{ text: `${text} To install them: `, command: `update-hosts ${cluster}` }];
+    ? [{ text, offer: { purpose: 'To install the security updates', command: `update-hosts ${cluster} --security` } }]
+    : [{ text, offer: { purpose: 'To install them', command: `update-hosts ${cluster}` } }];
 }
 
 function listLeftOutLines(hosts: readonly HostUpdates[], product: string): readonly UpdatesLine[] {

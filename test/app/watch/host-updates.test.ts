@@ -17,6 +17,7 @@ import { aCluster } from '../../support/observation/cluster.ts';
 import { buildObservation, NOW, UNREACHABLE } from '../../support/observation/observation.ts';
 import { SILENT_LOG } from '../../support/system/silent-log.ts';
 import { makeTemporaryDirectory } from '../../support/system/temporary-directory.ts';
+import { hostUpdatesBlocks } from '../../../src/chat/views/host-updates.ts';
 import { countCardLines } from '../../tools/gallery/budget.ts';
 import { createWorld } from '../world.ts';
 
@@ -104,6 +105,14 @@ describe('status', () => {
     expect(text).toContain('update-hosts prod --security');
     expect(text).toContain('which update-hosts leaves out: 1 (1 security) on m1.');
     expect(text).toContain('apt holds back: 1 (no security) on m1.');
+  });
+
+  test('does not offer the command while the cluster has a run, which would refuse it', () => {
+    const counts = { host: { total: 1, security: 1 }, cluster: { total: 0 }, held: { total: 0 } };
+    const hosts = [{ member: 'm1', pending: { kind: 'known', counts } }];
+    const text = JSON.stringify(hostUpdatesBlocks('prod', hosts, { pkg: {}, hasActiveRun: true, now: NOW }));
+    expect(text).toContain('Pending updates: 1 (1 security) on m1.');
+    expect(text).not.toContain('update-hosts');
   });
 
   test('says that there are none only of the hosts that have shown it', async () => {

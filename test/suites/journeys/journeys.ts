@@ -170,7 +170,6 @@ const DECISIONS: readonly Journey[] = [
       await requestEvacuation(team, MOVE);
       await team.approve();
       await team.copy('ada', await team.press('ada', /^Abort/), 'restore');
-      await team.press('ada', MOVE);
       await team.approve();
     },
   },

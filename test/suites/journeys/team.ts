@@ -18,6 +18,8 @@ import { isPoweredOff } from '../../../src/simulator/model/network.ts';
 
 /** Every command that plans a run can also preview it. */
 export const PLANNING_COMMANDS = COMMANDS.filter(({ params }) => 'dry-run' in params).map(({ name }) => name);
+/** Pending updates are a notice, and need no repair. */
+const REPAIR_COMMANDS = PLANNING_COMMANDS.filter((name) => name !== 'update-hosts');
 
 const APPROVE_BUTTON = /^(?:Approve|Confirm dead members|Break glass)/;
 const ADVICE_TO_WAIT = /Now:\s+(?:Wait|Check again)/;
@@ -113,7 +115,7 @@ class Team {
       const shown = cards.map(({ text }) => text).join('\n');
       if (shown.includes('Incomplete probe') && ADVICE_TO_WAIT.test(shown)) continue;
       const offered = cards.flatMap(({ commands }) => commands.map(getCommandName));
-      const name = offered.find((one) => PLANNING_COMMANDS.includes(one));
+      const name = offered.find((one) => REPAIR_COMMANDS.includes(one));
       if (name === undefined) return;
       const hasButton = cards.some(({ buttons }) => buttons.includes('Plan recovery'));
       await (hasButton ? this.press('ada', /^Plan recovery$/) : this.copy('ada', cards, name));
