@@ -54,7 +54,7 @@ export const DEMO_CHAPTERS: readonly DemoChapter[] = [
   },
   {
     title: 'Write the report',
-    narration: 'Lockstep has recorded who did what, and has drafted the summary and the cause. Alice adds a follow-up.',
+    narration: 'Lockstep has recorded who did what, and has drafted the report. Alice adds a follow-up.',
     person: 'alice',
     lines: ['timeline incident', 'incident report --follow-up "Rehearse rollbacks on staging (@Bob)"'],
   },
