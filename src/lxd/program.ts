@@ -130,10 +130,14 @@ export interface ProgramOptions {
   readonly sandbox?: { readonly root: string; readonly path: string };
 }
 
-/** Builds `lockstep-member` as it is installed on a member, with all comments. */
+/**
+ * Builds `lockstep-member` as it is installed on a member, with all comments. A shell parses a script as it goes, so the
+ * probe comes first, and does not pay for the other commands.
+ */
 export function buildInstalledProgram({ version, sandbox }: ProgramOptions): string {
   const commands = listProgramCommands();
-  const files = resolveFiles(['core/forced-command.sh', 'core/installed.sh', ...commands.map(getCommandFile)]);
+  const ofProbe = resolveFiles(['core/forced-command.sh', 'core/installed.sh', getCommandFile('probe')]);
+  const others = resolveFiles(commands.map(getCommandFile)).filter((file) => !ofProbe.includes(file));
   const root = sandbox?.root ?? '';
   return [
     '#!/bin/sh\n',
@@ -142,9 +146,15 @@ export function buildInstalledProgram({ version, sandbox }: ProgramOptions): str
     `LOCKSTEP_ROOT=${quote(root)} PATH=${quote(sandbox?.path ?? SYSTEM_PATH)} LC_ALL=C\n`,
     'export LOCKSTEP_ROOT PATH LC_ALL\n',
     formatConstants(commands),
-    ...files.map(({ name, text }) => `\n# ---- ${name}\n${text}`),
+    ...ofProbe.map(formatSection),
+    '\nif [ "${1:-}" = probe ]; then main "$@"; exit; fi\n',
+    ...others.map(formatSection),
     '\nmain "$@"\n',
   ].join('');
+}
+
+function formatSection({ name, text }: SourceFile): string {
+  return `\n# ---- ${name}\n${text}`;
 }
 
 function quote(text: string): string {
