@@ -90,6 +90,16 @@ describe('swimlanes', () => {
     ]);
   });
 
+  test('bound an outage during a run by its start, although the last recorded probe is older', () => {
+    const entries = [
+      anEntry({ sequence: 7, happenedAt: NOW + 9.5 * MINUTE }),
+      anEntry({ sequence: 8, happenedAt: NOW + 60 * MINUTE }),
+    ];
+    const during = { ...aSubject(entries, { states: NIGHT, members: ['m2'] }), kind: 'run' };
+    const { most } = getOutageDuration(findOutages(buildSwimlanes(during)));
+    expect(most).toBe(30.5 * MINUTE);
+  });
+
   test('are empty for a member that was never probed', () => {
     expect(buildSwimlanes(aSubject(NIGHT, { members: ['m1', 'm2', 'm9'] })).at(-1)).toEqual({
       cluster: 'prod',

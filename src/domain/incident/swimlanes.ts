@@ -102,7 +102,9 @@ function buildSwimlane(
     const earliest = Math.max(Math.min(since ?? from, from), Math.min(known, from));
     const lastSeenAt = next === undefined ? (lastProbeAt ?? from) : (next.since ?? next.happenedAt);
     const until = Math.max(from, Math.min(lastSeenAt, to));
-    const isStartObserved = (changes[at - 1]?.state ?? 'unknown') !== 'unknown' && (since ?? happenedAt) >= bound;
+    // A run begins with a probe of all members, so a later change has happened during the run.
+    const lastSeenBefore = kind === 'run' ? happenedAt : (since ?? happenedAt);
+    const isStartObserved = (changes[at - 1]?.state ?? 'unknown') !== 'unknown' && lastSeenBefore >= bound;
     const isEndObserved = next !== undefined && next.state !== 'unknown' && next.happenedAt <= range.to;
     const segment = { state, from, earliest, until, to, sequence, isStartObserved, isEndObserved };
     const isUnrelated = !isAffected && isDownState(state) && happenedAt < range.from;
