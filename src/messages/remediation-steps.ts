@@ -89,7 +89,6 @@ const TITLES_BY_FINDING: Partial<Record<RemediationAction, Partial<Record<Findin
   investigate: {
     'space-low': 'Free up space',
     'pool-degraded': 'Replace the failed disk',
-    'reboot-unsafe': 'Repair the host before its next reboot',
     'zfs-module-missing': 'Give the next kernel the ZFS module',
     'ceph-unhealthy': 'Repair Ceph',
     'microcloud-skew': "Bring MicroCloud's snaps to one version",
@@ -118,6 +117,8 @@ function findSpecificTitle({
 }: Pick<RemediationStep, 'action' | 'findings'>): string | undefined {
   if (action === 'investigate' && finding?.kind === 'ceph-unhealthy' && finding.says.lostOn !== undefined)
     return `Repair Ceph on ${listTruncated(finding.says.lostOn)}`;
+  if (action === 'investigate' && finding?.kind === 'reboot-unsafe')
+    return `Repair ${listTruncated(finding.members)} before the next reboot`;
   if (action === 'restart-containers' && finding?.kind === 'lxcfs-dead' && finding.says.isRunning === true)
     return `Restart the containers that have lost LXCFS on ${listTruncated(finding.members)}`;
   return finding && (findStorageTitle(finding) ?? TITLES_BY_FINDING[action]?.[finding.kind]);

@@ -53,7 +53,8 @@ export function listBootRepairs(member: string, hazard: BootHazard): readonly [B
     case 'packages-unfinished': {
       const commands: ShellCommand[] = [{ of: hazard.includesDaemon ? 'configure-packages' : 'configure-pending' }];
       if (hazard.halfInstalled.length > 0) commands.push({ of: 'reinstall-packages', packages: hazard.halfInstalled });
-      return [{ text: `Make sure that /boot on ${member} has free space, and finish the installation`, commands }];
+      const text = `Finish the installation on ${member}, and fix what stops it, such as a full /boot or a DKMS module`;
+      return [{ text, commands }];
     }
     case 'initrd-missing':
       return [

@@ -54,7 +54,7 @@ function formatUnknown(cluster: string, unknown: UnknownUpdates, now: number): s
     case 'no-apt':
       return 'Lockstep reads them only from apt.';
     case 'not-read':
-      return 'they have not been read yet.';
+      return 'they have not been read yet. Check again in a minute.';
     case 'read-failed':
       return `the reading failed with ${quoteOutput(unknown.error)}. Run "apt-get -s upgrade" there.`;
     case 'no-lists':

@@ -93,7 +93,10 @@ function getRemedies(pkg: Packaging): Readonly<Record<string, StepRemedy>> {
     'updates-busy': WAIT,
     'updates-changed': STAGE_AGAIN,
     'updates-conflict': STAGE_AGAIN,
-    'updates-failed': { fix: 'fix the cause, or remove that package' },
+    'updates-failed': {
+      fix: 'fix the cause',
+      alternative: 'If a DKMS module does not build, update or remove its package, and not the kernel.',
+    },
     'updates-gone': STAGE_AGAIN,
     'updates-interrupted': { alternative: 'That finishes the installation.' },
     'updates-no-space': {
