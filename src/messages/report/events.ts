@@ -1,5 +1,6 @@
 /** The report's table of what happened and who did what. */
 import { groupBy } from '../../domain/common/group-by.ts';
+import { isHostMaintenance } from '../../domain/common/operation-names.ts';
 import { findStart, listEarlierRuns, listEvacuations } from '../../domain/incident/post-mortem.ts';
 import { createStartFinder, listProblemSeries, type ProblemSeries } from '../../domain/incident/problem-series.ts';
 import type { ReportSubject } from '../../domain/incident/report-subject.ts';
@@ -15,7 +16,7 @@ import { formatRunAction } from '../cards/values.ts';
 import { END_REASONS } from '../probe-changes.ts';
 import { listStoryEvents } from '../story/events.ts';
 import { type Block, remark, table } from './blocks.ts';
-import { formatActor, formatTimestamp } from './common.ts';
+import { formatActor, formatTimestamp, STATE_LABELS } from './common.ts';
 import { isOutageCertain } from './impact.ts';
 import { selectKeyEvents } from './key-events.ts';
 import { formatRowTitle, shortenTitle } from './problems.ts';
@@ -44,6 +45,7 @@ export function buildEventTable(subject: ReportSubject): readonly Block[] {
     ...listLeadUp(subject),
     ...shownActions,
     ...listHostEvents(subject),
+    ...listOtherOutages(subject),
     ...listQuorumLosses(subject),
     ...problems.slice(0, MAX_PROBLEMS).map(describeProblem),
   ];
@@ -135,6 +137,23 @@ function listHostEvents({ run }: ReportSubject): readonly Event[] {
     if (first?.record.startedAt == null || last === undefined) return [];
     const actions = listAll(own.flatMap(({ call }) => HOST_ACTIONS[call.kind] ?? []));
     return { from: first.record.startedAt, to: last.record.endedAt, text: `${first.member} was ${actions}` };
+  });
+}
+
+/** Host maintenance takes a member out of service only by rebooting it, so any other outage has a row of its own. */
+function listOtherOutages(subject: ReportSubject): readonly Event[] {
+  const { run } = subject;
+  if (run === null || !isHostMaintenance(run.strategy)) return [];
+  const reboots = listRunSteps(run).filter(({ call }) => call.kind === 'reboot');
+  return buildSwimlanes(subject).flatMap(({ member, segments }) => {
+    const rebootedAt = reboots.find((step) => step.member === member)?.record.startedAt ?? Infinity;
+    return segments.flatMap((segment, index) => {
+      if (!isDowntime(segment) || segments[index - 1]?.state !== 'serving') return [];
+      const to = segments.slice(index).find(({ state }) => state === 'serving')?.from ?? null;
+      const isReboot = segment.earliest <= rebootedAt && rebootedAt < (to ?? Infinity);
+      if (isReboot) return [];
+      return { from: segment.from, to, text: `${member} was ${STATE_LABELS[segment.state]}, which was not planned` };
+    });
   });
 }
 

@@ -9,6 +9,7 @@ import type { ReportSubject } from '../../domain/incident/report-subject.ts';
 import { buildSwimlanes, isDowntime } from '../../domain/incident/swimlanes.ts';
 import { getPackaging } from '../../domain/observation/packaging.ts';
 import type { Run } from '../../domain/run/run.ts';
+import type { RunEvent } from '../../domain/timeline/event-payloads.ts';
 import { isByLockstep } from '../../domain/timeline/timeline.ts';
 import { formatExcludedFollowUp } from '../../procedures/shared/effect-messages.ts';
 import { capitalize } from '../../text/grammar.ts';
@@ -101,8 +102,12 @@ function listRunItems(run: Run): readonly LabeledValue[] {
   return states.map((text) => [what, text]);
 }
 
+/** These leave nothing to do. */
+const SETTLED_EVENTS: ReadonlySet<RunEvent['code']> = new Set(['instances-repaired', 'instances-changed']);
+
 /** Says why the run has not ended as planned, and what it has left changed. */
 function listRunExplanation({ explanation, plan }: Run): readonly LabeledValue[] {
-  const facts = richTextToString(formatRunFacts(explanation ?? [], getPackaging(plan)));
+  const open = (explanation ?? []).filter(({ code }) => !SETTLED_EVENTS.has(code));
+  const facts = richTextToString(formatRunFacts(open, getPackaging(plan)));
   return facts === '' ? [] : [['What the run has reported', facts]];
 }

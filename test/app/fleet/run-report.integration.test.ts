@@ -84,6 +84,22 @@ test('a paused run and its incident both have the instances that it has left sto
   }
 });
 
+test("an outage during a pause is among the events, and the hosts' reboots are not taken for one", async () => {
+  const hosts = await startHosts(UPDATES.kernel);
+  const { team, site } = hosts;
+  site.member('m2').faults.nextApt = 'locked';
+  await hosts.request('update-hosts prod');
+  await hosts.approve(20);
+  injectFault(site, site.member('m3'), 'crash');
+  await team.watch(3);
+  repairHost(site, site.member('m3'));
+  await team.watch(3);
+  await hosts.resume();
+  expect(await hosts.readState()).toBe('succeeded');
+  const events = readTable(await readRunReport(team), '| Time |').map(([, event]) => event);
+  expect(events.filter((event) => event.includes('not planned'))).toEqual([expect.stringMatching(/^m3 was /)]);
+});
+
 test('an upgrade has the versions, and claims no downtime that it has not measured', async () => {
   const team = await startTeam({ name: 'prod', builds: { pair: 'plain', from: 'lower' } });
   const site = team.sites.prod;
