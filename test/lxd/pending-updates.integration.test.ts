@@ -2,10 +2,10 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, test } from 'vitest';
 import { buildPendingUpdatesCall } from '../../src/lxd/probe-calls.ts';
-import { buildInstalledProgram } from '../../src/lxd/program.ts';
 import { formatCallWords } from '../../src/lxd/call.ts';
 import { parseFrame } from '../../src/lxd/parse/frame.ts';
 import { parseHostUpdates } from '../../src/lxd/parse/pending-updates.ts';
+import { installProgram } from '../support/member/installed-program.ts';
 import { AptMember } from '../support/member/apt-member.ts';
 import { probe } from '../support/member/probe.ts';
 import { hasProgram } from '../support/runner/programs.ts';
@@ -68,8 +68,7 @@ describe.skipIf(!hasProgram('apt-get'))('pending updates', () => {
     const member = createMember();
     updateLists(member);
     const { root } = member;
-    const sandbox = { root: root.path, path: `${root.at('bin')}:/usr/bin:/bin` };
-    root.put('usr/local/bin/lockstep-member', buildInstalledProgram({ version: '1', sandbox }), 0o755);
+    installProgram(root, null);
     const words = formatCallWords(buildPendingUpdatesCall('nonce', 'all'));
     expect(parse(root.run(`${root.at('usr/local/bin/lockstep-member')} ${words}`)).apt.packages).toHaveLength(2);
   });
