@@ -40,7 +40,7 @@ describe('incident report', () => {
   test('saves every field, and puts the whole text on the timeline', async () => {
     await world.type('alice', 'incident resolve');
     const line = 'incident report --title "Power loss" --summary "Why? A\nB" --cause a strip tripped';
-    const lines = await world.type('alice', `${line} --follow-up "Ada: label it" --follow-up "test the UPS"`);
+    const lines = await world.type('alice', `${line} --follow-up "@Ada: label it" --follow-up "test the UPS"`);
     const followUps = [
       { text: 'label it', owner: 'Ada' },
       { text: 'test the UPS', owner: null },

@@ -9,7 +9,7 @@ test.each([
   ['•Test the UPS – @ada.l', 'Test the UPS', 'ada.l'],
   ['* [ ] @Ada Lovelace: Test the UPS', 'Test the UPS', 'Ada Lovelace'],
   ['@ada test this: the UPS', 'test this: the UPS', 'ada'],
-  ['Zoë: Test the UPS', 'Test the UPS', 'Zoë'],
+  ['@Zoë: Test the UPS', 'Test the UPS', 'Zoë'],
   ['Ada: ask the vendor (@Ben)', 'Ada: ask the vendor', 'Ben'],
 ])('%s has an owner', (line, text, owner) => {
   expect(parseFollowUps(line)).toEqual([{ text, owner }]);
@@ -17,8 +17,7 @@ test.each([
 
 test.each([
   'm2: replace the PSU',
-  'TODO: test the UPS',
-  'Note: the UPS is old',
+  'Monitoring: alert on the UPS',
   'Ask @Ada',
   '@Ada and @Ben test the UPS',
   'Test the UPS (twice)',

@@ -48,8 +48,6 @@ const OWNER_PATTERNS: readonly RegExp[] = [
   /^@(?<owner>[^():\s]{1,40}(?: [\p{Lu}@][^():\s]{0,38})?):\s+(?<text>.+)$/u,
   // @Ada replace the PSU
   /^@(?<owner>[^():,\s]{1,80}),?\s+(?<text>[^@]+)$/,
-  // Ada: Replace the PSU
-  /^(?!(?:Action|Ceph|Idea|Incus|Later|Lockstep|Note|Optional|Todo|Urgent):)(?<owner>\p{Lu}\p{Ll}{1,39}):\s+(?<text>.+)$/u,
 ];
 
 /** Each line is a follow-up. A line that names no owner is kept as it is, without its list marker. */

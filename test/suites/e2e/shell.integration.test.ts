@@ -55,7 +55,7 @@ describe.skipIf(process.platform !== 'linux')('commands at the shell', () => {
       '--cause',
       cause,
       '--follow-up',
-      'Ada: label it',
+      '@Ada: label it',
       '--follow-up=- test',
       '--json',
     );
