@@ -90,7 +90,7 @@ describe('the summary', () => {
 
       ## Cause
 
-      m2 changed from 5.21.3 (revision 503) to 5.21.2 (revision 502). After the downgrade, the cluster database still recorded the API extensions of the newer version, so the daemons refused to start. At 01:38, Lockstep found: “m5 is unreachable”.
+      m2 changed from 5.21.3 (revision 503) to 5.21.2 (revision 502). After the downgrade, the cluster database still recorded the features (API extensions) of the newer version, so the older daemons refused to start. At 01:38, Lockstep found: “m5 is unreachable”.
 
       ## Impact
 

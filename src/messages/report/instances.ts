@@ -14,7 +14,7 @@ import { formatInstanceNames } from '../../text/instance-names.ts';
 import { formatPastCondition } from '../impact.ts';
 import { type Block, table } from './blocks.ts';
 import { formatDurationRange } from './common.ts';
-import { formatRoundedRange } from './rounding.ts';
+import { formatRoundedRange, isNarrow } from './rounding.ts';
 
 /** The folded part names all. */
 const MAX_NAMES = 20;
@@ -64,10 +64,10 @@ export function getPossibleDowntime({ condition, duration }: InstanceDowntime): 
   return condition === 'unknown' && duration.most !== Infinity ? { ...duration, least: 0 } : duration;
 }
 
-/** A second lower bound for a member's outage would read as another fact. */
+/** The Impact has the member's outage, and a second, vaguer figure for it would read as another fact. */
 function formatDowntime(downtime: InstanceDowntime, formatRange: (range: DurationRange) => string | null): string {
   const duration = getPossibleDowntime(downtime);
-  const isMembersTime = downtime.condition === 'unmanaged' && duration.most === Infinity;
+  const isMembersTime = downtime.condition === 'unmanaged' && !isNarrow(duration);
   return isMembersTime ? 'while the member was out of service' : (formatRange(duration) ?? 'unknown');
 }
 

@@ -14,7 +14,6 @@ import type { WriteUp } from '../../domain/incident/write-up.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { isByLockstep } from '../../domain/timeline/timeline.ts';
 import { capitalize, inflect, joinSentences, listAll, listTruncated, plural } from '../../text/grammar.ts';
-import { formatRecordedCountChange } from '../cards/run.ts';
 import { formatRunAction } from '../cards/values.ts';
 import { listStoryEvents } from '../story/events.ts';
 import { formatActor } from './common.ts';
@@ -83,8 +82,7 @@ function listInstanceEffect(subject: ReportSubject): readonly string[] {
 function formatRepair(run: Run): string {
   const approvers = run.approvals.map(({ describedAs }) => formatActor(describedAs));
   const approval = approvers.length === 0 ? '' : `, with the approval of ${listAll(approvers)}`;
-  const action = `${formatActor(run.requesterDescribedAs)} ${formatRunAction(run, 'past')}${approval}.`;
-  return joinSentences(action, formatRecordedCountChange(run));
+  return `${formatActor(run.requesterDescribedAs)} ${formatRunAction(run, 'past')}${approval}.`;
 }
 
 const MAX_CAUSES = 3;
@@ -103,7 +101,7 @@ function draftCause(subject: ReportSubject, incident: Incident): string {
 /** The findings that name their own cause. Any other is quoted with its time, because its title is in the present tense. */
 const EXPLANATIONS: Readonly<Partial<Record<ProblemKind, string>>> = {
   'stale-counter':
-    'After the downgrade, the cluster database still recorded the API extensions of the newer version, so the daemons refused to start.',
+    'After the downgrade, the cluster database still recorded the features (API extensions) of the newer version, so the older daemons refused to start.',
   'schema-newer': 'A newer version had migrated the cluster database, which the older daemons could not read.',
 };
 

@@ -49,6 +49,8 @@ function toFindingKey({ cluster, finding, members }: TimelineEntry): string {
 
 /** The steps of one stage see their members change within this time. */
 const SAME_CHANGE_MS = 10_000;
+/** One refresh of all members can be seen by two successive probes of monitoring. */
+const SAME_REFRESH_MS = 90_000;
 
 type Group = [OrderedEntry, ...OrderedEntry[]];
 
@@ -66,9 +68,10 @@ function groupEntries(ordered: readonly OrderedEntry[]): readonly Group[] {
   const groups: Group[] = [];
   let simultaneous: Group[] = [];
   for (const each of ordered) {
-    const { happenedAt } = each.entry;
+    const { happenedAt, kind } = each.entry;
+    const windowMs = kind === 'revision-changed' ? SAME_REFRESH_MS : SAME_CHANGE_MS;
     simultaneous = simultaneous.filter(([first]) => first.entry.happenedAt === happenedAt).slice(-MEMBER_STATES.length);
-    const recent = groups.slice(-1).filter(([first]) => happenedAt - first.entry.happenedAt <= SAME_CHANGE_MS);
+    const recent = groups.slice(-1).filter(([first]) => happenedAt - first.entry.happenedAt <= windowMs);
     const group = [...simultaneous, ...recent].find(([first]) => isSameChange(first, each));
     if (group !== undefined) {
       group.push(each);

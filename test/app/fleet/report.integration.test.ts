@@ -79,7 +79,9 @@ test('a downgrade that is repaired within a minute has one cause, and the run ha
   expect(summary).toMatch(
     /## Summary\n\nThe cluster could not be managed.*, and the instances kept running\. Ada recovered/,
   );
-  expect(summary).toMatch(/## Cause\n\nm1, m2 and m3 were downgraded from .* so the daemons refused to start\.\n/);
+  expect(summary).toMatch(
+    /## Cause\n\nm1, m2 and m3 were downgraded from .* so the older daemons refused to start\.\n/,
+  );
   expect(summary).toContain('| Version skew after a downgrade (ended by recovering the cluster) |');
 });
 
