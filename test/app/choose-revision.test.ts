@@ -83,6 +83,10 @@ test('chooses a revision per architecture and passes the version to the planner'
   expect(choose(members, { to: '38767' })).toMatch(/^several-architectures: .*--to 5\.21\.4/);
 });
 
+test('refuses an unsigned build, which snapd would install under another revision', () => {
+  expect(choose([{}, {}], { to: 'x1' })).toMatch(/^local-build: Revision x1 /);
+});
+
 test('reports that every member already runs the target', () => {
   expect(choose([{}, {}])).toMatch(/^there-already: .*newest release in their channel: LXD 5\.21\.3/);
   expect(choose([{}, {}], { to: '5.21.3' })).toMatch(/^there-already: All members already have LXD 5\.21\.3/);

@@ -73,6 +73,7 @@ export function chooseTarget(candidates: UpgradeCandidates): Result<UpgradeTarge
       : requestedChannel;
     return err({ of: 'there-already', revision, version, isNewest: candidates.to === null, switchTo });
   }
+  if (first.revision.startsWith('x')) return err({ of: 'local-build', revision: first.revision });
   return ok({
     revisions,
     requestedChannel,

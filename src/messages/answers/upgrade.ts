@@ -9,6 +9,8 @@ import { formatSnapCommand } from '../../text/shell-commands.ts';
 
 export type UpgradeTargetError =
   | { readonly of: 'several-architectures' }
+  /** A snap that was installed from an unsigned file. */
+  | { readonly of: 'local-build'; readonly revision: string }
   | { readonly of: 'no-version'; readonly to: string }
   /** apt offers no such version, or all members have it. `to` is null for apt's candidate. */
   | { readonly of: 'no-package' | 'package-installed'; readonly to: string | null }
@@ -34,6 +36,8 @@ export function formatUpgradeTargetError(error: UpgradeTargetError): string {
   switch (error.of) {
     case 'several-architectures':
       return 'The members have different CPU architectures, and snap revision numbers differ between architectures.';
+    case 'local-build':
+      return `Revision ${error.revision} is an unsigned local build. snapd numbers it anew at every installation, so an upgrade to it cannot be verified.`;
     case 'no-version':
       return `LXD ${error.to} is not currently available in any snap channel, and no member has a copy of it.`;
     case 'no-package':
@@ -64,6 +68,8 @@ export function formatUpgradeTargetHint(cluster: ClusterName, error: UpgradeTarg
   switch (error.of) {
     case 'several-architectures':
       return richText`Specify a version, for example ${lxdCommand(`upgrade ${cluster} --to 5.21.4`)}`;
+    case 'local-build':
+      return richText`Install it on all members by hand, or upgrade to a release from the snap store: ${lxdCommand(`upgrade ${cluster} --to <channel>`)}`;
     case 'no-version':
       return richText`If you know its snap revision, specify that: ${lxdCommand(`upgrade ${cluster} --to <revision>`)}`;
     case 'no-package':
