@@ -10,6 +10,8 @@ import { readTimelineRecord } from './timeline-record.ts';
 import { MINUTE_MS } from '../time/units.ts';
 import type { Interruptions } from './interruptions.ts';
 import type { Run } from '../run/run.ts';
+import type { MemberState } from '../cluster/member-state.ts';
+import { getStepTraits } from '../run/step-traits.ts';
 import { getStepKind } from '../run/steps.ts';
 import type { ChainLink } from '../timeline/timeline-chain.ts';
 import { orderTimeline, type OrderedEntry } from '../timeline/timeline-order.ts';
@@ -84,7 +86,7 @@ export const ONSET_MARGIN_MS = 2 * MINUTE_MS;
 
 export function createReportSubject(input: ReportSubjectInput): ReportSubject {
   const entries = orderTimeline(input.entries);
-  const all = orderTimeline([...input.states, ...markReboots(input)]).map(({ entry }) => entry);
+  const all = orderTimeline([...input.states, ...markStops(input)]).map(({ entry }) => entry);
   const runs = [...input.runs].sort((a, b) => a.createdAt - b.createdAt || compare(a.id, b.id));
   const run = input.kind === 'run' ? (runs.find(({ id }) => id === input.name) ?? null) : null;
   const record =
@@ -114,17 +116,25 @@ export function createReportSubject(input: ReportSubjectInput): ReportSubject {
   };
 }
 
-/** A reboot can fall between two probes, so its member counts as stopped from when the step was sent. */
-function markReboots({ entries, runs }: ReportSubjectInput): readonly TimelineEntry[] {
-  const reboots = runs
-    .flatMap(({ steps }) => steps)
-    .filter((step) => getStepKind(step) === 'reboot' && step.state === 'done' && step.takenBy === undefined);
-  const starts = new Set(reboots.map(({ member, startedAt }) => `${member} ${startedAt}`));
-  return entries.map((entry) =>
-    entry.kind === 'step-started' && starts.has(`${entry.member} ${entry.happenedAt}`)
-      ? { ...entry, kind: 'member-state', state: 'stopped' }
-      : entry,
-  );
+/**
+ * A reboot can fall between two probes, so its member counts as stopped from when the step was sent. If the report's run
+ * has not succeeded, any other stop leaves its member's state unknown until a step or a probe shows it.
+ */
+function markStops({ kind, entries, runs }: ReportSubjectInput): readonly TimelineEntry[] {
+  const states = new Map<string, MemberState>();
+  for (const run of runs) {
+    for (const step of run.steps.filter(({ takenBy }) => takenBy === undefined)) {
+      const key = `${step.member} ${step.startedAt}`;
+      const stepKind = getStepKind(step);
+      if (stepKind === 'reboot' && step.state === 'done') states.set(key, 'stopped');
+      else if (kind === 'run' && run.state !== 'succeeded' && getStepTraits(stepKind).stopsDaemon)
+        states.set(key, 'unknown');
+    }
+  }
+  return entries.map((entry) => {
+    const state = entry.kind === 'step-started' ? states.get(`${entry.member} ${entry.happenedAt}`) : undefined;
+    return state === undefined ? entry : { ...entry, kind: 'member-state', state };
+  });
 }
 
 function readRecord({ record, entries }: ReportSubjectInput): IncidentRecord {

@@ -50,14 +50,21 @@ export function listIncidentImpact(subject: ReportSubject): readonly string[] {
 export function listRunImpact(subject: ReportSubject, run: Run): readonly string[] {
   if (run.startedAt === null) return ['The run has not started, so it has changed nothing.'];
   const downtimes = listDowntimes(subject.record.instances, subject.knownUntil);
-  const isExpected = (expectedDowntime(run.plan) ?? 'none') !== 'none';
-  const measured =
-    formatMeasuredDowntime(run) ?? (isExpected ? 'The downtime of the cluster API was not measured.' : null);
+  const lanes = buildSwimlanes(subject);
+  const unseen = lanes.filter(({ segments }) => segments.at(-1)?.state === 'unknown').map(({ member }) => member);
   return [
     ...(downtimes.length > 0 ? listStoppedInstances(subject, downtimes) : [formatUninterrupted(subject, run)]),
     ...[formatInstanceFate(run) ?? []].flat(),
-    ...(measured === null ? listApiSentences(subject, buildSwimlanes(subject)) : [measured]),
+    ...listRunDowntime(subject, run, lanes),
+    ...(unseen.length === 0 ? [] : [`${listTruncated(unseen)} may be out of service: no probe has shown otherwise.`]),
   ];
+}
+
+function listRunDowntime(subject: ReportSubject, run: Run, lanes: readonly Swimlane[]): readonly string[] {
+  const measured = formatMeasuredDowntime(run);
+  if (measured !== null) return [measured];
+  if ((expectedDowntime(run.plan) ?? 'none') === 'none') return listApiSentences(subject, lanes);
+  return [...listMembers(subject, lanes), 'The downtime of the cluster API was not measured.'];
 }
 
 function formatUninterrupted({ interruptions }: ReportSubject, run: Run): string {

@@ -9,6 +9,7 @@ import { findFirstFault, getDetectionTime } from '../../domain/incident/post-mor
 import {
   isDowntime,
   measureGaps,
+  type Swimlane,
   type Outage,
   buildSwimlanes,
   getOutageDuration,
@@ -98,14 +99,17 @@ export function buildReportImpact(subject: ReportSubject): Impact {
       member: subject.cluster === null ? `${lane.cluster ?? '?'}/${lane.member}` : lane.member,
       out: lane.segments.every(({ state }) => state === 'unknown')
         ? 'not observed'
-        : lane.segments.some(isDowntime)
-          ? formatDurationRange(getMemberDowntime(lane, subject.gaps))
-          : 'none observed',
+        : formatMemberDowntime(subject, lane),
       states: lane.segments
         .map(({ state, from }) => `${STATE_LABELS[state]} ${formatTimestamp(from, subject)}`)
         .join(' → '),
     })),
   };
+}
+
+function formatMemberDowntime({ gaps }: ReportSubject, lane: Swimlane): string {
+  if (lane.segments.some(isDowntime)) return formatDurationRange(getMemberDowntime(lane, gaps));
+  return lane.segments.at(-1)?.state === 'unknown' ? 'unknown' : 'none observed';
 }
 
 /** Says which time the durations do not cover. */

@@ -7,7 +7,7 @@ import { injectFault, repairHost } from '../../tools/explorer/hosts.ts';
 import { listChartErrors } from '../../tools/partitions/chart-rules.ts';
 import { readImpact, readSummary, readTable } from '../../tools/partitions/summary-rules.ts';
 import { startHosts } from './host-updates.ts';
-import { approve, findNewestRun } from './procedure-requests.ts';
+import { afterStage, approve, cutOff, findNewestRun } from './procedure-requests.ts';
 import { startTeam } from './team.ts';
 
 async function readRunReport(team): Promise<string> {
@@ -113,4 +113,25 @@ test('an upgrade has the versions, and claims no downtime that it has not measur
     'The run interrupted no instance.',
     'The downtime of the cluster API was not measured.',
   ]);
+});
+
+test('an upgrade that pauses after its canary does not call that member unaffected', async () => {
+  const team = await startTeam({ name: 'prod', builds: { pair: 'fixed', from: 'lower' } });
+  const site = team.sites.prod;
+  site.release(site.builds.higher.revision);
+  await team.type('Ada', 'upgrade prod');
+  const { stages, outage } = (await findNewestRun(team)).plan;
+  const [canary, , last] = outage.order.flat();
+  let early;
+  const checked = stages.find(({ steps }) => steps[0].call.kind === 'check-upgraded');
+  afterStage(team, checked, () => {
+    early = findNewestRun(team).then((run) => team.readReport(run));
+    cutOff(site, last);
+  });
+  await approve(team);
+  await team.watch(6);
+  expect(readImpact(await early).join(' ')).toMatch(new RegExp(`${canary} (may be|was) out of service`));
+  expect(readImpact(await readRunReport(team)).join(' ')).toMatch(
+    new RegExp(`${canary} .* serve requests for at least`),
+  );
 });
