@@ -10,7 +10,9 @@ import { createIds } from './adapters/system/ids.ts';
 import { getHostName, readBootId } from './adapters/system/process-identity.ts';
 import { createTimers } from './adapters/system/timers.ts';
 import type { AppDeps, DoctorCheck, RunControl } from './app/context/deps.ts';
+import { withInterruptibleWaits } from './app/context/interruption.ts';
 import { createInbound, type HandleInbound } from './app/inbound/inbound.ts';
+import { createShutdown } from './app/inbound/shutdown.ts';
 import { buildCommandDocs } from './app/parser/help.ts';
 import { findNewAddress } from './app/routing/follow-channels.ts';
 import { withRunHistory } from './app/status/run-history.ts';
@@ -77,6 +79,8 @@ export interface LockstepOptions {
 export interface Lockstep {
   readonly handle: HandleInbound;
   readonly deps: AppDeps;
+  /** The dependencies for work that `stop` interrupts instead of waiting for it. */
+  readonly interruptibleDeps: AppDeps;
   readonly store: SqliteStore;
   /** Recovers the runs that an earlier process left unfinished. Resolves when each has ended or paused. */
   reconcile(): Promise<readonly Run[]>;
@@ -92,8 +96,11 @@ export interface Lockstep {
   runsIdle(): Promise<void>;
   /** Resolves when pending cards have been delivered, on all platforms or only on `platform`. */
   outboxIdle(platform?: Platform): Promise<void>;
-  /** Waits for the run steps in progress and records their results, then closes everything. Idempotent. */
-  stop(): Promise<void>;
+  /**
+   * Answers the commands in progress and refuses new ones, waits for the run steps in progress and records their results,
+   * and then closes everything. `disconnect` is the last work that can use SSH and the store. Idempotent.
+   */
+  stop(disconnect?: () => Promise<unknown>): Promise<void>;
 }
 
 /** The count of a host whose apt needs longer is in the next `status`. */
@@ -248,9 +255,12 @@ const DELIVERY_TIMEOUT_MS = 10_000;
 function assemble({ deps, store, runner, stager, outbox, transport, timers, orphanedRuns }: Components): Lockstep {
   let stopping: Promise<void> | null = null;
   let cleanup: Promise<void> = Promise.resolve();
+  const shutdown = createShutdown(timers);
+  const interruptibleDeps = withInterruptibleWaits(deps, shutdown.begun);
   return {
-    handle: createInbound(deps, COMMANDS),
+    handle: createInbound(interruptibleDeps, COMMANDS, shutdown),
     deps,
+    interruptibleDeps,
     store,
     orphanedRuns,
     async reconcile() {
@@ -267,11 +277,18 @@ function assemble({ deps, store, runner, stager, outbox, transport, timers, orph
     stopRemainingTimers: () => runner.stopRemainingTimers(),
     runsIdle: () => runner.idle(),
     outboxIdle: (platform) => outbox.idle(platform),
-    stop() {
+    stop(disconnect) {
       stopping ??= (async () => {
-        await Promise.all([runner.stop(), withTimeout(timers, CLEANUP_TIMEOUT_MS, cleanup).then(() => stager.close())]);
+        await Promise.all([
+          shutdown.begin(),
+          runner.stop(),
+          withTimeout(timers, CLEANUP_TIMEOUT_MS, cleanup).then(() => stager.close()),
+        ]);
+        // One of the last commands may have aborted a run, whose locks are being released.
+        await runner.idle();
         await withTimeout(timers, OUTBOX_DRAIN_TIMEOUT_MS, outbox.idle());
         await withTimeout(timers, DELIVERY_TIMEOUT_MS, outbox.stop());
+        await disconnect?.();
         await deps.hostUpdates?.close();
         await transport.close();
         await store.close();

@@ -9,7 +9,6 @@ import { chmodSync, lstatSync, mkdirSync, rmSync } from 'node:fs';
 import { createServer, type Server, type Socket } from 'node:net';
 import { join } from 'node:path';
 import type { HandleInbound } from '../../app/inbound/inbound.ts';
-import { problemData, problemMessage } from '../../chat/views/answers.ts';
 import type { RunId } from '../../domain/common/ids.ts';
 import type { Person } from '../../domain/common/person.ts';
 import type { Run } from '../../domain/run/run.ts';
@@ -62,9 +61,7 @@ export interface ConsoleServer extends ChatPort {
    * console access.
    */
   open(host: ConsoleHost): void;
-  /** Stops accepting connections and rejects new commands. */
-  stopAccepting(): void;
-  /** Disconnects all consoles. */
+  /** Stops accepting consoles, and disconnects them all. */
   close(): void;
 }
 
@@ -91,7 +88,6 @@ export function createConsoleServer(options: ConsoleServerOptions): ConsoleServe
   const clients = new Map<string, ConsoleClient>();
   const sockets = new Set<Socket>();
   let server: Server | null = null;
-  let isShuttingDown = false;
 
   function deliver(
     kind: 'post' | 'edit',
@@ -124,6 +120,7 @@ export function createConsoleServer(options: ConsoleServerOptions): ConsoleServe
     sendFrame(socket, { kind: 'hello', lockstep: options.version, pid: process.pid, proof });
     readFrames(socket, MAX_FRAME_CHARS, (value) => {
       const frame = CONSOLE_FRAME.safeParse(value).data ?? null;
+      if (socket.writableEnded) return;
       if (frame === null || (frame.kind === 'here' && client !== null)) {
         socket.destroy();
       } else if (frame.kind === 'here') {
@@ -199,11 +196,6 @@ export function createConsoleServer(options: ConsoleServerOptions): ConsoleServe
     { ask, body }: Extract<ConsoleFrame, { kind: 'typed' }>,
   ): Promise<CommandOutcome> {
     const address = toAddress(client);
-    if (isShuttingDown) {
-      const message = problemMessage(SHUTTING_DOWN);
-      deliver('post', address, ids.messageId(), { message, data: problemData(SHUTTING_DOWN) });
-      return { kind: 'handled', runs: [], background: true };
-    }
     const detached = new AbortController();
     client.waiting.set(ask, detached);
     const outcome = await host.handle({
@@ -242,11 +234,8 @@ export function createConsoleServer(options: ConsoleServerOptions): ConsoleServe
         warnUnavailable(cause);
       }
     },
-    stopAccepting() {
-      isShuttingDown = true;
-      server?.close();
-    },
     close() {
+      server?.close();
       for (const socket of sockets) socket.end();
     },
   };
@@ -255,12 +244,6 @@ export function createConsoleServer(options: ConsoleServerOptions): ConsoleServe
 function toAddress({ channel }: ConsoleClient): Address {
   return { platform: 'console', channel, user: null, thread: null };
 }
-
-const SHUTTING_DOWN = {
-  code: 'ending',
-  text: 'Lockstep is shutting down and is not accepting commands. Runs in progress finish their current step.',
-  next: 'Try again after Lockstep has restarted.',
-} as const;
 
 /**
  * Identifies a console's OS user as the owner of the proof file, which the console creates during the handshake, and

@@ -110,8 +110,8 @@ export function createDiscordChat(options: DiscordOptions): ChatAdapter {
     async stop() {
       if (stopping.signal.aborted) return;
       stopping.abort();
-      await listener?.drain();
       await connection.stop();
+      await listener?.drain();
       // Closing the REST client only stops its cleanup timers. Posting does not need the gateway and keeps working
       // after shutdown.
       api.close();

@@ -62,7 +62,7 @@ type Job = () => Promise<void>;
 
 export interface Listener {
   receive(interaction: Interaction): void;
-  /** Resolves when every acknowledged interaction has been passed to `ChatApi.handle`. */
+  /** Resolves when every acknowledged interaction has been answered. */
   drain(): Promise<void>;
 }
 
@@ -70,12 +70,8 @@ export function createListener(deps: ListenerDeps): Listener {
   const seenIds = createBoundedMap<true>(1000);
   const pendingTasks = createPendingTasks();
   const handleInteraction = async (interaction: Interaction): Promise<void> => {
-    const acknowledging = acknowledge(deps, interaction);
-    pendingTasks.add(acknowledging);
     try {
-      const job = await acknowledging;
-      // `job` calls `ChatApi.handle` synchronously, so an acknowledged interaction is dispatched before shutdown can
-      // proceed.
+      const job = await acknowledge(deps, interaction);
       await job?.();
     } catch (error) {
       logFailure(deps.log, error);
@@ -84,9 +80,9 @@ export function createListener(deps: ListenerDeps): Listener {
   return {
     receive(interaction) {
       // Discord can deliver an interaction twice, for example after a resumed session.
-      if (deps.stopping.aborted || seenIds.has(interaction.id)) return;
+      if (seenIds.has(interaction.id)) return;
       seenIds.set(interaction.id, true);
-      void handleInteraction(interaction);
+      pendingTasks.add(handleInteraction(interaction));
     },
     drain: () => pendingTasks.drain(),
   };

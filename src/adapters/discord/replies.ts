@@ -110,6 +110,7 @@ function createReply(
   let hasPlaceholder = placeholder;
   let hasReplied = false;
   let explained = false;
+  let removal: Promise<void> = Promise.resolve();
   const removePlaceholder = async (): Promise<void> => {
     if (!hasPlaceholder || !isLive()) return;
     hasPlaceholder = false;
@@ -143,8 +144,8 @@ function createReply(
     edit: (id, payload) => responder.editMessage(id, payload),
     markPublished() {
       hasReplied = true;
-      void removePlaceholder();
+      if (hasPlaceholder) removal = removePlaceholder();
     },
-    done: removePlaceholder,
+    done: () => removal.then(removePlaceholder),
   };
 }

@@ -1,7 +1,7 @@
 /**
  * Receives Slack events and dispatches them to Lockstep's command handling. Each event is acknowledged first and then
  * handled in the background, which includes opening modals and recording where to reply. Pending events are tracked so
- * that shutdown can wait until they are dispatched.
+ * that shutdown can wait until they are answered.
  */
 import type { App } from '@slack/bolt';
 import type { Inbound } from '../../app/inbound/inbound.ts';
@@ -62,7 +62,7 @@ export interface ListenerDeps {
 }
 
 export interface Listener {
-  /** Resolves when every acknowledged event has been passed to `ChatApi.handle`. */
+  /** Resolves when every acknowledged event has been answered. */
   drain(): Promise<void>;
 }
 
@@ -80,24 +80,18 @@ export function listen(options: ListenerDeps): Listener {
     pendingTasks.add(work().catch((cause: unknown) => log.error('failed to handle a Slack event', {}, cause)));
   }
 
-  /**
-   * Passes an event to `ChatApi.handle`, which deduplicates and handles it. The result is not awaited, because handling
-   * can last until a whole run has finished.
-   */
+  /** Passes an event to `ChatApi.handle`, which deduplicates and handles it. That can last until a run has finished. */
   function dispatch(
     deliveryId: string,
     person: Person,
     origin: FormOrigin & { readonly isInThread?: boolean },
     body: InboundBody,
-    after?: () => Promise<void>,
-  ): void {
+  ): Promise<unknown> {
     const { channel, thread } = origin;
     const address = { platform: 'slack', channel, user: null, thread } as const;
     const startsThread = thread !== null && origin.isInThread === false;
     const work = () => chatApi.handle({ deliveryId, person, address, startsThread, body, detached: options.detached });
-    (body.kind === 'press' ? replies.afterClick(work) : work())
-      .then(async () => after?.())
-      .catch((cause: unknown) => log.error('failed to handle a Slack event', {}, cause));
+    return body.kind === 'press' ? replies.afterClick(work) : work();
   }
 
   function recordReplyTarget(event: CommandEvent | ClickEvent | ShortcutEvent | MentionEvent): void {
@@ -134,7 +128,7 @@ export function listen(options: ListenerDeps): Listener {
     }
     const person = await people.find(commandEvent.user);
     // No form was opened, so run the command as typed. The command parser reports any missing arguments.
-    dispatch(commandEvent.deliveryId, person, commandEvent, { kind: 'line', text: commandEvent.line });
+    await dispatch(commandEvent.deliveryId, person, commandEvent, { kind: 'line', text: commandEvent.line });
   }
 
   async function handleButtonClick(click: ClickEvent): Promise<void> {
@@ -149,9 +143,9 @@ export function listen(options: ListenerDeps): Listener {
       const form = await chatApi.loadForm({ person, address, token: button.token });
       if (form !== null && (await openForm(click.triggerId, buildTextForm(form, click)))) return;
     }
-    const refresh = (): Promise<void> => publishHome({ api, log, chatApi }, person);
     const body = { kind: 'press', token: button.token, message: click.messageTs } as const;
-    dispatch(click.deliveryId, person, click, body, click.isHome ? refresh : undefined);
+    await dispatch(click.deliveryId, person, click, body);
+    if (click.isHome) await publishHome({ api, log, chatApi }, person);
   }
 
   async function handleShortcut(shortcut: ShortcutEvent): Promise<void> {
@@ -163,12 +157,15 @@ export function listen(options: ListenerDeps): Listener {
       people.resolveName(shortcut.author),
     ] as const;
     const [person, permalink, author] = await Promise.all(lookups);
-    dispatch(shortcut.deliveryId, person, shortcut, { kind: 'note', note: { text, author, permalink, writtenAt } });
+    await dispatch(shortcut.deliveryId, person, shortcut, {
+      kind: 'note',
+      note: { text, author, permalink, writtenAt },
+    });
   }
 
   async function handleFormSubmit({ deliveryId, user }: SubmissionEvent, submission: FormSubmission): Promise<void> {
     const { origin, ...body } = submission;
-    dispatch(deliveryId, await people.find(user), origin, body);
+    await dispatch(deliveryId, await people.find(user), origin, body);
   }
 
   /** Builds a Bolt listener that acknowledges an interaction and then handles it in the background. */
@@ -210,7 +207,7 @@ export function listen(options: ListenerDeps): Listener {
     recordReplyTarget(mention);
     runInBackground(async () => {
       const person = await people.find(mention.user);
-      dispatch(mention.deliveryId, person, mention, { kind: 'line', text: mention.line });
+      await dispatch(mention.deliveryId, person, mention, { kind: 'line', text: mention.line });
     });
     return Promise.resolve();
   });

@@ -38,6 +38,8 @@ export interface CommandContextOptions {
   readonly person: Person;
   readonly address: Address;
   readonly detached: AbortSignal;
+  /** Fires when Lockstep begins to shut down. */
+  readonly stopping?: AbortSignal;
   readonly trackRun: (run: RunId) => void;
   /** The message under which public replies are threaded if the command did not come from a thread. */
   readonly parentMessage?: string | null;
@@ -53,16 +55,28 @@ export function createCommandContext({
   person,
   address,
   detached,
+  stopping = new AbortController().signal,
   trackRun,
   parentMessage = null,
 }: CommandContextOptions): CommandContext {
   const chat = requireChat(deps, address);
   const replyAddress = { ...address, thread: address.thread ?? parentMessage };
+  async function replyPrivately(rendered: RenderedMessage): Promise<void> {
+    const nonce = deps.ids.messageId();
+    await deliverWithRetry(deps, [detached], () => chat.post({ ...address, user: person.id }, rendered, nonce));
+  }
+  /** A shutdown cannot wait out the rate limit of a channel, which does not apply to a private reply. */
+  async function deliverPublicly(
+    rendered: RenderedMessage,
+    deliver: () => Promise<DeliveryResult>,
+  ): Promise<DeliveryResult> {
+    const delivery = await deliverWithRetry(deps, [detached, stopping], deliver);
+    if (delivery.kind === 'retry' && stopping.aborted && rendered.interim !== true) await replyPrivately(rendered);
+    return delivery;
+  }
   async function post(rendered: RenderedMessage, thread: string | null): Promise<string | null> {
     const nonce = deps.ids.messageId();
-    const delivery = await deliverWithRetry({ deps, detached }, () =>
-      chat.post({ ...address, thread }, rendered, nonce),
-    );
+    const delivery = await deliverPublicly(rendered, () => chat.post({ ...address, thread }, rendered, nonce));
     return delivery.kind === 'delivered' ? delivery.externalId : null;
   }
   return {
@@ -73,12 +87,9 @@ export function createCommandContext({
     detached,
     trackRun,
     post: (rendered, thread = replyAddress.thread) => post(rendered, thread),
-    async replyPrivately(rendered) {
-      const nonce = deps.ids.messageId();
-      await deliverWithRetry({ deps, detached }, () => chat.post({ ...address, user: person.id }, rendered, nonce));
-    },
+    replyPrivately,
     async edit(id, rendered) {
-      const delivery = await deliverWithRetry({ deps, detached }, () => chat.edit(address, id, rendered));
+      const delivery = await deliverPublicly(rendered, () => chat.edit(address, id, rendered));
       // The message to edit was deleted, so post the reply as a new message.
       if (delivery.kind === 'gone' && rendered.interim !== true) await post(rendered, address.thread);
     },
@@ -96,7 +107,8 @@ function requireChat(deps: AppDeps, address: Address): ChatPort {
  * persisted, since the user can repeat the command.
  */
 async function deliverWithRetry(
-  { deps, detached }: Pick<CommandContextOptions, 'deps' | 'detached'>,
+  deps: AppDeps,
+  endsRetries: AbortSignal[],
   deliver: () => Promise<DeliveryResult>,
 ): Promise<DeliveryResult> {
   const deadline = deps.clock.monotonicMs() + DELIVERY_TIMEOUT_MS;
@@ -104,7 +116,7 @@ async function deliverWithRetry(
   for (let attempt = 0; delivery.kind === 'retry'; attempt += 1) {
     const delayMs = Math.max(delivery.afterMs, computeBackoffMs(attempt, INITIAL_BACKOFF_MS, MAX_BACKOFF_MS));
     if (deps.clock.monotonicMs() + delayMs > deadline) break;
-    if ((await deps.timers.sleep(delayMs, detached)) === 'aborted') break;
+    if ((await deps.timers.sleep(delayMs, AbortSignal.any(endsRetries))) === 'aborted') break;
     delivery = await deliver();
   }
   if (delivery.kind !== 'delivered') deps.log.warn('reply delivery failed', { reason: delivery.reason });

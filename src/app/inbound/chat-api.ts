@@ -70,7 +70,7 @@ export interface ChatAdapter extends ChatPort {
    * adapter reconnects.
    */
   readonly crashed?: (error: unknown) => boolean;
-  /** Stops accepting events. Events that were already acknowledged are still dispatched. Idempotent. */
+  /** Stops accepting events. Resolves when those that were acknowledged have been answered. Idempotent. */
   stop(): Promise<void>;
   /** Whether the platform is currently connected. */
   readonly isUp: () => boolean;

@@ -7,7 +7,12 @@ import type { Person } from '../../domain/common/person.ts';
 import type { Problem } from '../../domain/common/problem.ts';
 import { isDiskFullError, StoreError } from '../../ports/store.ts';
 import type { Address } from '../../ports/chat.ts';
-import { formatAskForRoleHint, formatInternalError, NO_ACTION_TITLE } from '../../messages/answers/inbound.ts';
+import {
+  formatAskForRoleHint,
+  formatInternalError,
+  NO_ACTION_TITLE,
+  SHUTDOWN_TEXT,
+} from '../../messages/answers/inbound.ts';
 import { formatRefusedCommandTitle } from '../../messages/answers/refusal-titles.ts';
 import { limitReplies } from '../context/audience.ts';
 import { replyWithProblem, refuse } from '../context/error-replies.ts';
@@ -29,6 +34,10 @@ import { bindThreads, findThreadRefusal } from './command-threads.ts';
 import { listMentioned, prepareText, prepareValues } from './typed-text.ts';
 import { submitReportForm, type TextFormSubmission } from './report-form.ts';
 import { findReportTextInFields, findReportTextInLine, returnUnsavedText } from './unsaved-text.ts';
+import { raceWithAbort } from '../../ports/abortable.ts';
+import { skipIfInterrupted } from '../context/interruption.ts';
+import { trackProgressCards } from './progress-cards.ts';
+import { createShutdown, type Shutdown } from './shutdown.ts';
 import { formatLabeledFields } from '../../messages/answers/report-form.ts';
 
 export interface Inbound {
@@ -72,66 +81,93 @@ interface InboundOutcome {
 
 export type HandleInbound = (inbound: Inbound) => Promise<InboundOutcome>;
 
-export function createInbound(deps: AppDeps, commands: readonly Command[]): HandleInbound {
-  const rateLimiter = createRateLimiter(deps.clock);
-  return async (received) => {
-    const runs = new Set<RunId>();
-    const outcome = (kind: InboundOutcome['kind'], background = false): InboundOutcome => ({
-      kind,
-      runs: [...runs],
-      background,
-    });
-    const base = createCommandContext({
-      deps,
-      person: { ...received.person, channel: received.address.channel },
-      address: received.address,
-      detached: received.detached,
-      trackRun: (run) => runs.add(run),
-      parentMessage: getButtonMessageId(received),
-    });
-    let unsavedText = findReportText(received.body);
-    const confirmSaved = (): void => {
-      unsavedText = null;
-    };
-    try {
-      const inbound = await expandCommandButton(deps, received);
-      const claim = await claimDelivery(deps, inbound);
-      if (claim === 'seen') {
-        unsavedText = null;
-        return outcome('duplicate');
-      }
-      const ctx = { ...base, confirmSaved, place: await resolveInboundPlace(base, inbound) };
-      if (claim !== 'new') {
-        await handleWithFullDisk(ctx, commands, inbound, claim);
-        return outcome('handled');
-      }
-      if (inbound.body.kind === 'press') {
-        await handleButtonClick(
-          ctx,
-          inbound.body.token,
-          inbound.body.text == null ? null : await prepareText(ctx, inbound.body.text),
-        );
-        return outcome('handled');
-      }
-      if (inbound.body.kind === 'note') {
-        await addChatNote(ctx, { ...inbound.body.note, text: await prepareText(ctx, inbound.body.note.text) });
-        return outcome('handled');
-      }
-      if (inbound.body.kind === 'form') {
-        await submitReportForm(ctx, inbound.body);
-        return outcome('handled');
-      }
-      const parsed = parseCommand(ctx, commands, inbound.body);
-      if (!(await enforceRateLimit(ctx, inbound.body, parsed, rateLimiter))) return outcome('handled');
-      const background = await handleCommand(ctx, parsed, inbound);
-      return outcome('handled', background);
-    } catch (error) {
-      await reportException(base, error);
-      return outcome('threw');
-    } finally {
-      if (unsavedText !== null) await returnUnsavedText(base, unsavedText);
-    }
+/** What is known about an event once it has been dispatched. */
+type Dispatched = Omit<InboundOutcome, 'runs'>;
+
+const HANDLED: Dispatched = { kind: 'handled', background: false };
+
+interface Dispatcher {
+  readonly commands: readonly Command[];
+  readonly rateLimiter: RateLimiter;
+  readonly shutdown: Shutdown;
+}
+
+export function createInbound(
+  deps: AppDeps,
+  commands: readonly Command[],
+  shutdown: Shutdown = createShutdown(deps.timers),
+): HandleInbound {
+  const dispatcher = { commands, rateLimiter: createRateLimiter(deps.clock), shutdown };
+  return (received) => shutdown.track(answerEvent(deps, dispatcher, received));
+}
+
+async function answerEvent(deps: AppDeps, dispatcher: Dispatcher, received: Inbound): Promise<InboundOutcome> {
+  const { shutdown } = dispatcher;
+  const runs = new Set<RunId>();
+  const base = createCommandContext({
+    deps,
+    person: { ...received.person, channel: received.address.channel },
+    address: received.address,
+    detached: received.detached,
+    stopping: shutdown.begun,
+    trackRun: (run) => runs.add(run),
+    parentMessage: getButtonMessageId(received),
+  });
+  const progress = trackProgressCards(base, shutdown.begun);
+  let unsavedText = findReportText(received.body);
+  const confirmSaved = (): void => {
+    unsavedText = null;
   };
+  const ctx = { ...base, post: progress.post, edit: progress.edit, confirmSaved };
+  try {
+    const dispatching = skipIfInterrupted(dispatchEvent(ctx, dispatcher, received));
+    // An event that arrives during the shutdown is only refused, so it cannot become overdue.
+    const dispatched = await (shutdown.begun.aborted ? dispatching : raceWithAbort(dispatching, shutdown.overdue));
+    if (dispatched?.kind === 'duplicate') unsavedText = null;
+    if (dispatched != null) return { ...dispatched, runs: [...runs] };
+    const isOverdue = dispatched === undefined;
+    const answer = isOverdue || runs.size > 0 ? SHUTDOWN_TEXT.unfinished : SHUTDOWN_TEXT.notDone;
+    await Promise.all([progress.close(), replyWithProblem(base, { code: 'ending', ...answer })]);
+    return { kind: 'handled', runs: [...runs], background: true };
+  } catch (error) {
+    await reportException(base, error);
+    return { kind: 'threw', runs: [...runs], background: false };
+  } finally {
+    if (unsavedText !== null) await returnUnsavedText(base, unsavedText);
+  }
+}
+
+/** Resolves to null if the event is refused because Lockstep is shutting down. */
+async function dispatchEvent(
+  base: CommandContext,
+  { commands, rateLimiter, shutdown }: Dispatcher,
+  received: Inbound,
+): Promise<Dispatched | null> {
+  const inbound = await expandCommandButton(base.deps, received);
+  const claim = await claimDelivery(base.deps, inbound);
+  if (claim === 'seen') return { kind: 'duplicate', background: false };
+  if (shutdown.begun.aborted) return null;
+  const ctx = { ...base, place: await resolveInboundPlace(base, inbound) };
+  if (claim !== 'new') {
+    await handleWithFullDisk(ctx, commands, inbound, claim);
+    return HANDLED;
+  }
+  const { body } = inbound;
+  if (body.kind === 'press') {
+    await handleButtonClick(ctx, body.token, body.text == null ? null : await prepareText(ctx, body.text));
+    return HANDLED;
+  }
+  if (body.kind === 'note') {
+    await addChatNote(ctx, { ...body.note, text: await prepareText(ctx, body.note.text) });
+    return HANDLED;
+  }
+  if (body.kind === 'form') {
+    await submitReportForm(ctx, body);
+    return HANDLED;
+  }
+  const parsed = parseCommand(ctx, commands, body);
+  if (!(await enforceRateLimit(ctx, body, parsed, rateLimiter))) return HANDLED;
+  return { kind: 'handled', background: await handleCommand(ctx, parsed, inbound) };
 }
 
 function findReportText(body: Inbound['body']): string | null {

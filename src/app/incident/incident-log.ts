@@ -15,6 +15,7 @@ import { LOG_CARD } from '../../messages/cards/listings.ts';
 import { raceWithAbort } from '../../ports/abortable.ts';
 import type { CommandContext } from '../context/command-context.ts';
 import type { AppDeps } from '../context/deps.ts';
+import { skipIfInterrupted } from '../context/interruption.ts';
 import { recordOnce } from '../status/inspect-cluster.ts';
 import { probeCluster, REPORT_POLICY } from '../status/probe-cluster.ts';
 
@@ -42,7 +43,10 @@ export async function postIncidentLog(
   if (reader === undefined || member === undefined) return;
   const incident = await store.findOpenIncident(cluster.name);
   if (incident === null || (await hasLogEntry(deps, incident.id))) return;
-  const log = await reader.log({ cluster, member, signal }, { maxLines: LINES_TO_READ, sinceMs: null });
+  const log = await skipIfInterrupted(
+    reader.log({ cluster, member, signal }, { maxLines: LINES_TO_READ, sinceMs: null }),
+  );
+  if (log === null) return;
   if (!log.ok) {
     deps.log.warn('cannot read the log for an incident', {
       incident: incident.id,
@@ -62,8 +66,9 @@ export async function postIncidentLog(
 
 /** Does the same for an incident that a user opened, which comes without a diagnosis. It gets its problems from this probe. */
 export async function probeAndPostIncidentLog(ctx: CommandContext, cluster: ClusterConfig): Promise<void> {
-  const probed = await raceWithAbort(probeCluster(ctx, cluster, { ...REPORT_POLICY, maxAttempts: 1 }), ctx.detached);
-  if (probed === undefined) return;
+  const probing = skipIfInterrupted(probeCluster(ctx, cluster, { ...REPORT_POLICY, maxAttempts: 1 }));
+  const probed = await raceWithAbort(probing, ctx.detached);
+  if (probed == null) return;
   await recordOnce(ctx.deps, cluster, probed);
   await postIncidentLog(ctx.deps, cluster, probed.diagnosis, ctx.detached);
 }

@@ -12,6 +12,7 @@ import { refuse, renderRefusal } from '../context/error-replies.ts';
 import { buildClusterRefusal, findRoleRefusal, visibleClusters } from '../context/role-checks.ts';
 import type { CommandContext } from '../context/command-context.ts';
 import type { AppDeps } from '../context/deps.ts';
+import { skipIfInterrupted } from '../context/interruption.ts';
 import { message, text } from '../../chat/build.ts';
 import type { Action } from '../../chat/message.ts';
 import { abortedMessage } from '../../chat/views/staging.ts';
@@ -61,7 +62,7 @@ export async function runPreparation(
   if (ctx.address.platform !== 'console') return preparing;
   // The console handles one line at a time. Return to the prompt when the user stops waiting, so that they can type
   // `abort`.
-  preparing.catch((cause: unknown) => {
+  skipIfInterrupted(preparing).catch((cause: unknown) => {
     if (ctx.detached.aborted) deps.log.error('staging failed', { cluster: cluster.name }, cause);
   });
   await raceWithAbort(preparing, ctx.detached);

@@ -11,6 +11,7 @@ import { OPEN_STATES } from '../../domain/run/run.ts';
 import { META_KEYS } from '../../ports/meta-keys.ts';
 import type { Store } from '../../ports/store.ts';
 import type { AppDeps } from '../context/deps.ts';
+import { skipIfInterrupted } from '../context/interruption.ts';
 import { parseJson } from '../../domain/common/json.ts';
 import { STORED_PLATFORM } from '../context/stored-schemas.ts';
 import { acceptsGroup } from '../../domain/policy/member-access.ts';
@@ -112,7 +113,7 @@ export async function cleanUpStagedFiles(deps: Deps): Promise<void> {
   for (const cluster of deps.clusters) {
     if (getOperations(deps.store).has(cluster.name)) continue;
     await runExclusively(deps.store, cluster.name, async () => {
-      for (const type of STAGING_TYPES) await cleanUpCluster(deps, cluster, type);
+      for (const type of STAGING_TYPES) await skipIfInterrupted(cleanUpCluster(deps, cluster, type));
     });
   }
 }

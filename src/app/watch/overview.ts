@@ -19,6 +19,7 @@ import { listUpdateFindings } from '../../domain/watch/update-findings.ts';
 import { findActiveRun } from '../status/active-run.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import type { CommandContext } from '../context/command-context.ts';
+import { InterruptedError } from '../context/interruption.ts';
 import type { RenderedMessage } from '../../ports/chat.ts';
 import { assessImpact } from '../../domain/problems/instances.ts';
 import { showStatus, buildHistoryMessage } from '../status/status-command.ts';
@@ -59,7 +60,7 @@ async function postOverview(ctx: CommandContext, clusters: readonly ClusterConfi
     });
     rows.set(cluster.name, await row);
   });
-  const all = Promise.all(probes);
+  const all = Promise.allSettled(probes);
   await waitAtMost(ctx, Promise.race(probes), EDIT_INTERVAL_MS);
 
   let card: string | null = null;
@@ -106,11 +107,12 @@ function render(
   };
 }
 
-/** Never rejects, so that a failure with one cluster does not cost the other rows. */
+/** Rejects only at a shutdown, so that a failure with one cluster does not cost the other rows. */
 async function loadRow(ctx: CommandContext, cluster: ClusterConfig): Promise<OverviewRow> {
   try {
     return toOverviewRow(cluster.name, await summarize(ctx, cluster));
   } catch (error) {
+    if (error instanceof InterruptedError) throw error;
     ctx.deps.log.error('failed to check a cluster for the overview', { cluster: cluster.name }, error);
     return toFailedRow(cluster.name);
   }

@@ -171,6 +171,7 @@ async function converse(
     });
   }
   const problem = cards.list().find(({ data }) => data?.kind === 'problem')?.data;
+  if (problem?.kind === 'problem' && problem.code === 'ending') return fail(UNFINISHED_EXIT, problem);
   if (problem?.kind === 'problem') return fail(session.threw ? 1 : USAGE_EXIT, problem);
   return { exitCode: 0, cards: cards.list(), error: null };
 }

@@ -19,6 +19,7 @@ import { getOsUser } from '../../adapters/system/process-identity.ts';
 import { createTimers } from '../../adapters/system/timers.ts';
 import { createChatApi } from '../../app/inbound/create-chat-api.ts';
 import type { AppDeps, DoctorCheck } from '../../app/context/deps.ts';
+import { skipIfInterrupted } from '../../app/context/interruption.ts';
 import type { ChatAdapter, ChatStartResult, ChatApi } from '../../app/inbound/chat-api.ts';
 import { cleanUpStagedFiles } from '../../app/staged-snaps/cleanup.ts';
 import { processPendingApprovals } from '../../app/run/pending-approvals.ts';
@@ -87,8 +88,8 @@ export interface Service {
   /** Offers an uncaught error to the chat adapters. Returns true if it came from one of them, which then reconnects. */
   crashed(error: unknown): boolean;
   /**
-   * Stops accepting commands, lets runs finish their current step, delivers pending cards and closes everything.
-   * Idempotent.
+   * Answers or refuses every command, lets runs finish their current step, delivers pending cards and closes
+   * everything. Idempotent.
    */
   stop(): Promise<void>;
 }
@@ -143,8 +144,10 @@ export async function startService(options: ServiceOptions): Promise<Result<Serv
     async probe(key, probeOptions) {
       const cluster = config.clusters.find((each) => computeProbeKey(each) === key);
       if (cluster === undefined) return null;
-      const observation = await lockstep.deps.prober.probe(cluster, probeOptions);
-      return (await lockstep.deps.hostUpdates?.renew(cluster, observation)) ?? observation;
+      const { prober, hostUpdates } = lockstep.interruptibleDeps;
+      const probing = prober.probe(cluster, probeOptions);
+      // Without a result, the shell probes by itself.
+      return skipIfInterrupted(probing.then((observation) => hostUpdates?.renew(cluster, observation) ?? observation));
     },
     async showRun(run, address) {
       await ensureConsoleCard({ deps: lockstep.deps, address }, requireRunId(run));
@@ -190,10 +193,12 @@ export async function startService(options: ServiceOptions): Promise<Result<Serv
       stopped ??= (async () => {
         stopping.abort();
         observed?.markShuttingDown();
-        consoles.stopAccepting();
-        await Promise.all([watch.stop(), heartbeats, stopChats(chats, timers)]);
-        await Promise.all([loops, retention.then(() => lockstep.stop())]);
-        consoles.close();
+        const background = Promise.all([watch.stop(), heartbeats, loops, retention]);
+        // A run's step can take minutes. The chats and consoles stay connected until then, to refuse commands.
+        await lockstep.stop(async () => {
+          await Promise.all([background, stopChats(chats, timers)]);
+          consoles.close();
+        });
       })();
       return stopped;
     },
@@ -304,7 +309,7 @@ async function runPeriodicTasks(lockstep: Lockstep, schedule: Schedule, onHeartb
   const approvals = (): Promise<void> => processPendingApprovals(deps).finally(onHeartbeat);
   await Promise.all([
     repeatEvery(APPROVAL_INTERVAL_MS, approvals, schedule),
-    repeatEvery(CLEANUP_INTERVAL_MS, () => cleanUpStagedFiles(deps), schedule),
+    repeatEvery(CLEANUP_INTERVAL_MS, () => cleanUpStagedFiles(lockstep.interruptibleDeps), schedule),
     repeatEvery(CLEANUP_INTERVAL_MS, () => lockstep.stopRemainingTimers(), schedule),
     repeatEvery(DAY_MS, logTimelineHead, schedule),
   ]);

@@ -1,5 +1,6 @@
-/** Replies sent before a command starts (access, rate limit, expired buttons) and after an internal error. */
+/** Replies sent before a command starts (access, rate limit, expired buttons), after an internal error and at a shutdown. */
 import type { Problem } from '../../domain/common/problem.ts';
+import { lxdCommand, richText } from '../../domain/common/rich-text.ts';
 import type { Run } from '../../domain/run/run.ts';
 
 type ProblemText = Pick<Problem, 'text' | 'next'>;
@@ -29,3 +30,16 @@ export function formatButtonAlreadyUsed({ id, state }: Pick<Run, 'id' | 'state'>
 export function formatPendingPlanLabel(cluster: string): string {
   return `View plan for ${cluster}`;
 }
+
+/** The answers to a command that a shutdown has cut short. */
+export const SHUTDOWN_TEXT = {
+  progress: 'Interrupted by a shutdown of Lockstep.',
+  notDone: {
+    text: 'Lockstep is shutting down, so your request was not carried out.',
+    next: 'Enter it again after Lockstep has restarted.',
+  },
+  unfinished: {
+    text: 'Lockstep is shutting down before it has finished your request, which may have taken effect.',
+    next: richText`After Lockstep has restarted, check ${lxdCommand('timeline')} before you repeat it.`,
+  },
+} as const;

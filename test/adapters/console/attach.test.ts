@@ -56,7 +56,6 @@ async function startConsoleServer(
   };
   consoleServer.open(host);
   onTestFinished(() => {
-    consoleServer.stopAccepting();
     consoleServer.close();
   });
   while (!existsSync(paths.socket)) await new Promise(setImmediate);
@@ -147,16 +146,9 @@ test('stops waiting when a console detaches or disconnects, and reports messages
   expect(await consoleServer.post(address, card('late'), 'm1')).toEqual({ kind: 'delivered', externalId: 'm1' });
 });
 
-test('rejects new commands with a notice during shutdown, then disconnects all consoles', async () => {
-  let count = 0;
-  const consoleServer = await startConsoleServer(() => Promise.resolve((count += 1)));
+test('disconnects all consoles when it closes', async () => {
+  const consoleServer = await startConsoleServer(() => Promise.resolve());
   const service = await attach();
-  const shown: string[] = [];
-  const post = async (_address: unknown, { message }: ReturnType<typeof card>) => shown.push(JSON.stringify(message));
-  service.forwardTo({ platform: 'console', post, edit: post } as never);
-  consoleServer.stopAccepting();
-  await service.backend.handle(buildInbound('status'));
-  expect([count, shown.join()]).toEqual([0, expect.stringContaining('Lockstep is shutting down')]);
   consoleServer.close();
   await service.backend.runsIdle();
   expect(await service.backend.handle(buildInbound('status'))).toMatchObject({ kind: 'threw' });

@@ -28,7 +28,7 @@ describe('stopping the Discord adapter', () => {
     expect(inbound).toEqual([]);
   });
 
-  test('still delivers the reply to a command that was in progress', async () => {
+  test('waits for the reply to a command that was in progress', async () => {
     let release: () => void = () => undefined;
     const wait = new Promise<void>((resolve) => {
       release = resolve;
@@ -41,9 +41,11 @@ describe('stopping the Discord adapter', () => {
     });
     server.slash(ADA, OPS, 'status', { cluster: 'prod' });
     await waitForInbound(1);
-    await chat.stop();
+    const stopped = chat.stop();
+    await server.until(() => server.gateway.count() === 0);
     release();
-    await server.until(() => server.messages(OPS, { user: ADA }).some(({ content }) => content.endsWith('Draining')));
+    await stopped;
+    expect(server.messages(OPS, { user: ADA })).toMatchObject([{ content: expect.stringMatching(/Draining$/) }]);
   });
 
   test('stops without waiting when Discord is unreachable', async () => {

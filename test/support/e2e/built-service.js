@@ -1,11 +1,12 @@
 /**
  * The built service, for a test to fork. The first message holds its options. The later ones make its probes hang, and
- * release them.
+ * release them. Errors go to standard error, and SIGTERM stops it.
  */
 const { startService } = await import(new URL('../../../dist/src/cli/service/service.js', import.meta.url).href);
 
 const ignore = () => undefined;
-const log = { debug: ignore, info: ignore, warn: ignore, error: ignore, child: () => log };
+const error = (message, _fields, cause) => process.stderr.write(`${message}: ${cause}\n`);
+const log = { debug: ignore, info: ignore, warn: ignore, error, child: () => log };
 
 async function start(options) {
   const started = await startService({ ...options, log, print: ignore, helpNotes: [], localChecks: async () => [] });
@@ -19,6 +20,9 @@ async function start(options) {
     if (message === 'hang') gate = new Promise((resolve) => (release = resolve));
     else release();
   });
+  // The process ends by itself, so that work which outlasts the stop has the time to log its error.
+  process.once('SIGTERM', () => void started.value.stop().then(() => process.channel.unref()));
+  await started.value.chatsStarted;
   process.send('started');
 }
 

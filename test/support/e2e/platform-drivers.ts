@@ -55,7 +55,7 @@ async function settle({ runsIdle, outboxIdle }: Pick<Lockstep, 'runsIdle' | 'out
 
 /** Keeps `recover` from adding log lines to its incident, which it does only in a chat (see `parity.ts`). */
 function withoutMemberReader(lockstep: Lockstep): Lockstep {
-  Object.assign(lockstep.deps, { reader: undefined });
+  Object.assign(lockstep.interruptibleDeps, { reader: undefined });
   return lockstep;
 }
 
