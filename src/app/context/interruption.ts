@@ -27,34 +27,46 @@ export async function skipIfInterrupted<T>(work: Promise<T>): Promise<T | null> 
 
 /** Returns the dependencies for commands. Once `stopping` fires, their calls to members reject with an `InterruptedError`. */
 export function withInterruptibleWaits(deps: AppDeps, stopping: AbortSignal): AppDeps {
-  function interruptible<Port extends object>(port: Port, methods: readonly (keyof Port)[]): Port {
-    const wrapped = methods.map((method) => [
-      method,
-      (...args: unknown[]) => runUntil(stopping, () => (port[method] as AsyncMethod)(...args)),
-    ]);
-    return { ...port, ...Object.fromEntries(wrapped) };
-  }
-  const { maintenance, raftLogs, offers, hostUpdates, reader, stager, lockHolders } = deps;
+  const guard =
+    <Args extends unknown[], Value>(call: (...args: Args) => Promise<Value>) =>
+    (...args: Args): Promise<Value> =>
+      runUntil(stopping, () => call(...args));
+  const { prober, maintenance, raftLogs, offers, hostUpdates, reader, stager, lockHolders } = deps;
   return {
-    ...interruptible(deps, ['localChecks']),
-    prober: interruptible(deps.prober, ['probe']),
-    ...(maintenance && { maintenance: interruptible(maintenance, ['read']) }),
-    ...(raftLogs && { raftLogs: interruptible(raftLogs, ['read']) }),
-    ...(offers && { offers: interruptible(offers, ['read', 'channels']) }),
-    ...(hostUpdates && { hostUpdates: interruptible(hostUpdates, ['renew']) }),
-    ...(reader && { reader: interruptible(reader, ['instances', 'warnings', 'operations', 'log']) }),
-    ...(stager && { stager: interruptible(stager, ['stage', 'stageUpdates', 'sessions', 'unstage']) }),
-    ...(lockHolders && { lockHolders: interruptible(lockHolders, ['readArtifacts']) }),
+    ...deps,
+    localChecks: guard(() => deps.localChecks()),
+    prober: { probe: guard((...args) => prober.probe(...args)) },
+    ...(maintenance && { maintenance: { read: guard(maintenance.read.bind(maintenance)) } }),
+    ...(raftLogs && { raftLogs: { read: guard(raftLogs.read.bind(raftLogs)) } }),
+    ...(offers && { offers: { read: guard(offers.read.bind(offers)), channels: guard(offers.channels.bind(offers)) } }),
+    ...(hostUpdates && { hostUpdates: { ...hostUpdates, renew: guard(hostUpdates.renew.bind(hostUpdates)) } }),
+    ...(lockHolders && { lockHolders: { readArtifacts: guard(lockHolders.readArtifacts.bind(lockHolders)) } }),
+    ...(reader && {
+      reader: {
+        instances: guard(reader.instances.bind(reader)),
+        warnings: guard(reader.warnings.bind(reader)),
+        operations: guard(reader.operations.bind(reader)),
+        log: guard(reader.log.bind(reader)),
+      },
+    }),
+    ...(stager && {
+      stager: {
+        stage: guard(stager.stage.bind(stager)),
+        stageUpdates: guard(stager.stageUpdates.bind(stager)),
+        sessions: guard(stager.sessions.bind(stager)),
+        unstage: guard(stager.unstage.bind(stager)),
+      },
+    }),
     runs: limitRunControl(deps, stopping),
   };
 }
 
-type AsyncMethod = (...args: unknown[]) => Promise<unknown>;
-
-async function runUntil(stopping: AbortSignal, work: () => Promise<unknown>): Promise<unknown> {
-  const result = stopping.aborted ? undefined : await raceWithAbort(work(), stopping);
+async function runUntil<Value>(stopping: AbortSignal, work: () => Promise<Value>): Promise<Value> {
   if (stopping.aborted) throw new InterruptedError();
-  return result;
+  const working = work();
+  await raceWithAbort(working, stopping);
+  if (stopping.aborted) throw new InterruptedError();
+  return working;
 }
 
 /** The engine takes no new work during the shutdown. The next process starts a run that has been approved. */

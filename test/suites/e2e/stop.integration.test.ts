@@ -17,7 +17,7 @@ const ROUNDS = 6;
 interface Sent {
   readonly line: string;
   readonly received: Promise<unknown>;
-  readAnswers(): readonly string[];
+  readonly readAnswers: () => readonly string[];
 }
 
 async function startWorld() {
