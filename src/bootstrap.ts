@@ -17,6 +17,7 @@ import { buildCommandDocs } from './app/parser/help.ts';
 import { findNewAddress } from './app/routing/follow-channels.ts';
 import { withRunHistory } from './app/status/run-history.ts';
 import { checkApprovals } from './app/run/approvers.ts';
+import { isOutdatedReminder } from './app/run/late-reminders.ts';
 import { createCardRenderer } from './app/run/render-card.ts';
 import { recordRestart } from './app/run/record-restart.ts';
 import { createRunNotifier } from './app/run/run-notifier.ts';
@@ -147,6 +148,7 @@ export async function createLockstep(options: LockstepOptions): Promise<Result<L
     chats,
     webhook,
     onWebhookResult: (result) => recordWebhookResult(deps, result),
+    isOutdatedReminder: (entry) => isOutdatedReminder(store, entry),
     findNewAddress: (card) => findNewAddress(deps, card),
     present: cardRenderer,
     clock,

@@ -8,12 +8,14 @@ import { isEnded, type Run } from '../domain/run/run.ts';
 import { isDaemonBack } from '../domain/run/steps.ts';
 import { computeBackoffMs } from '../domain/time/backoff.ts';
 import { DAY_MS } from '../domain/time/units.ts';
+import type { TimelineEntry } from '../domain/timeline/timeline.ts';
 import { formatUndeliveredReason } from '../messages/deliveries.ts';
 import type { Address, ChatPort, DeliveryResult } from '../ports/chat.ts';
 import type { CardPresenter } from '../ports/card-presenter.ts';
-import type { Card, Store, CardSubject } from '../ports/store.ts';
+import { type Card, type CardSubject, type Store, StoreError } from '../ports/store.ts';
 import type { Clock, Log, Timers } from '../ports/system.ts';
 import type { Webhook } from '../ports/webhook.ts';
+import type { DeliveryRecords } from './delivery-records.ts';
 import { createEditThrottle } from './edit-throttle.ts';
 import type { RateLimits } from './rate-limits.ts';
 
@@ -35,6 +37,8 @@ export interface OutboxDeps {
   readonly webhook?: Webhook | undefined;
   /** Called after each attempt to deliver an event. */
   readonly onWebhookResult?: (result: DeliveryResult) => Promise<void>;
+  /** The webhook gets no event for such an entry. */
+  readonly isOutdatedReminder?: (entry: TimelineEntry) => Promise<boolean>;
   /** Returns where to post a card that its channel has refused, or null if it has no other place. */
   readonly findNewAddress?: (card: Card) => Promise<Address | null>;
   readonly present: CardPresenter;
@@ -81,7 +85,12 @@ interface FailedAttempt extends Pick<Address, 'platform' | 'channel'> {
 
 const DONE: NextAttempt = { inMs: 0, isStuck: false };
 
-export function createDeliverer(deps: Omit<OutboxDeps, 'minEditMs'>, minEditMs: number, limits: RateLimits): Deliverer {
+export function createDeliverer(
+  deps: Omit<OutboxDeps, 'minEditMs'>,
+  minEditMs: number,
+  limits: RateLimits,
+  records: DeliveryRecords,
+): Deliverer {
   const { store, chats, clock, log } = deps;
   const throttle = createEditThrottle(minEditMs);
   const failed = new Map<string, FailedAttempt>();
@@ -118,7 +127,12 @@ export function createDeliverer(deps: Omit<OutboxDeps, 'minEditMs'>, minEditMs: 
   async function moveCard(card: Card, address: Address): Promise<NextAttempt> {
     failed.delete(card.id);
     log.info('card was refused, moving it to the current channel', { card: card.id, channel: address.channel });
-    await store.requeueCard(card.id, address);
+    try {
+      await store.requeueCard(card.id, address);
+    } catch (error) {
+      if (!(error instanceof StoreError)) throw error;
+      return scheduleRetry(card, { kind: 'blocked', reason: error.problem.text }, MAX_RETRY_BACKOFF_MS);
+    }
     return DONE;
   }
 
@@ -150,7 +164,7 @@ export function createDeliverer(deps: Omit<OutboxDeps, 'minEditMs'>, minEditMs: 
 
   async function resolveDestination(card: Card, pending: readonly Card[]): Promise<Destination> {
     if (card.parent === null) return { kind: 'here', address: card.address };
-    const parent = await store.findCard(card.parent);
+    const parent = await records.findCard(card.parent);
     if (parent === null) return { kind: 'gone' };
     if (parent.externalId !== null) {
       return { kind: 'here', address: { ...card.address, thread: await resolveThread(parent) } };
@@ -161,7 +175,7 @@ export function createDeliverer(deps: Omit<OutboxDeps, 'minEditMs'>, minEditMs: 
 
   /** Returns the thread of the outermost ancestor card. Nested cards all share that thread. */
   async function resolveThread(card: Card): Promise<string | null> {
-    const parentCard = card.parent === null ? null : await store.findCard(card.parent);
+    const parentCard = card.parent === null ? null : await records.findCard(card.parent);
     if (parentCard !== null && parentCard.externalId !== null) return resolveThread(parentCard);
     return card.address.thread ?? card.externalId;
   }
@@ -194,7 +208,7 @@ export function createDeliverer(deps: Omit<OutboxDeps, 'minEditMs'>, minEditMs: 
         if (failed.get(card.id)?.isBlocked === true) unblockChannel(card);
         failed.delete(card.id);
         throttle.recordDelivery(card, clock.monotonicMs());
-        await store.recordDelivery({ card: card.id, revision: card.revision, externalId: delivery.externalId });
+        await records.recordDelivery({ card: card.id, revision: card.revision, externalId: delivery.externalId });
         return DONE;
       case 'gone':
         return dropCard(card, delivery.reason);
@@ -224,14 +238,14 @@ export function createDeliverer(deps: Omit<OutboxDeps, 'minEditMs'>, minEditMs: 
     const retryAt = clock.monotonicMs() + pause;
     failed.set(card.id, { revision: card.revision, isBlocked: kind === 'blocked', retryAt, platform, channel });
     log.warn('card delivery failed, will retry', { card: card.id, attempts: card.attempts, pause, reason });
-    await store.recordDeliveryFailure({ card: card.id, notBefore: clock.nowMs() + pause, gone: false, reason });
+    await records.recordDeliveryFailure({ card: card.id, notBefore: clock.nowMs() + pause, gone: false, reason });
     return { inMs: pause, isStuck: kind === 'blocked' };
   }
 
   async function dropCard(card: Card, reason: string): Promise<NextAttempt> {
     failed.delete(card.id);
     log.warn('card cannot be delivered, dropping it', { card: card.id, reason });
-    await store.recordDeliveryFailure({ card: card.id, notBefore: 0, gone: true, reason });
+    await records.recordDeliveryFailure({ card: card.id, notBefore: 0, gone: true, reason });
     return DONE;
   }
 

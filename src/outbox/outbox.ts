@@ -8,6 +8,7 @@ import { AsyncResource } from 'node:async_hooks';
 import type { Platform } from '../domain/common/person.ts';
 import type { Card } from '../ports/store.ts';
 import { createDeliverer, type Deliverer, type NextAttempt, type OutboxDeps } from './deliver.ts';
+import { createDeliveryRecords } from './delivery-records.ts';
 import { createWebhookDeliverer } from './webhook-events.ts';
 import { createRateLimits } from './rate-limits.ts';
 
@@ -35,15 +36,7 @@ const STORE_RETRY_MS = 5_000;
 /** Creates one worker per platform, so that a hanging delivery on one platform does not delay the others. */
 export function createOutbox(deps: OutboxDeps): Outbox {
   const workers = new Map<Platform | 'webhook', Outbox>();
-  for (const platform of deps.chats.keys()) {
-    const limits = createRateLimits(deps.clock, deps.present);
-    const deliverer = createDeliverer(deps, deps.minEditMs ?? MIN_EDIT_MS, limits);
-    const deliverCards: Round = async (stopping) => {
-      const pending = await limits.order(await loadPendingCards(deps, platform));
-      return pending.length === 0 ? null : deliverAll(deliverer, pending, stopping);
-    };
-    workers.set(platform, createWorker(deps, deliverCards));
-  }
+  for (const platform of deps.chats.keys()) workers.set(platform, createWorker(deps, createCardRound(deps, platform)));
   if (deps.webhook !== undefined)
     workers.set('webhook', createWorker(deps, createWebhookDeliverer(deps, deps.webhook)));
   return {
@@ -133,10 +126,17 @@ function createWorker(deps: OutboxDeps, deliverPending: Round): Outbox {
   };
 }
 
-/** Loads all pending cards of a platform, oldest first, including those that are not due yet. */
-async function loadPendingCards({ store }: OutboxDeps, platform: Platform): Promise<readonly Card[]> {
-  const pending = await store.dueCards(Number.MAX_SAFE_INTEGER);
-  return pending.filter(({ address }) => address.platform === platform);
+function createCardRound(deps: OutboxDeps, platform: Platform): Round {
+  const limits = createRateLimits(deps.clock, deps.present);
+  const records = createDeliveryRecords(deps.store, deps.log);
+  const deliverer = createDeliverer(deps, deps.minEditMs ?? MIN_EDIT_MS, limits, records);
+  return async (stopping) => {
+    const isSaved = await records.flush();
+    const own = (await records.listPending()).filter(({ address }) => address.platform === platform);
+    const pending = await limits.order(own);
+    if (pending.length > 0) return deliverAll(deliverer, pending, stopping);
+    return isSaved ? null : { inMs: STORE_RETRY_MS, isStuck: true };
+  };
 }
 
 /**

@@ -102,7 +102,7 @@ function isStillNeeded(event: WebhookEventName, incident: Incident | null, run: 
 
 /** Returns a function that runs one delivery round, and resolves to null if nothing is left to deliver. */
 export function createWebhookDeliverer(
-  deps: Pick<OutboxDeps, 'store' | 'clock' | 'log' | 'onWebhookResult'>,
+  deps: Pick<OutboxDeps, 'store' | 'clock' | 'log' | 'onWebhookResult' | 'isOutdatedReminder'>,
   webhook: Webhook,
 ): (stopping: AbortSignal) => Promise<NextAttempt | null> {
   const { store, clock, log } = deps;
@@ -122,6 +122,7 @@ export function createWebhookDeliverer(
 
   /** Returns null if the event is outdated. */
   async function toEvent(entry: TimelineEntry, event: WebhookEventName): Promise<WebhookEvent | null> {
+    if ((await deps.isOutdatedReminder?.(entry)) === true) return null;
     const { hash, cluster, recordedAt: at } = entry;
     const incident = entry.incident === null ? null : await store.findIncident(entry.incident);
     const run = entry.run === null ? null : await store.findRun(entry.run);

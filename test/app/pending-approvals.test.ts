@@ -32,14 +32,14 @@ test('approvers get one reminder halfway through the approval timeout, and a not
   expect((await noticesAfter(20)).length).toBe(2);
 });
 
-test('the reminder mentions the approvers, but no one after the run has been decided', async () => {
+test('the reminder mentions the approvers, and is dropped once the run has been decided', async () => {
   await advanceMinutes(8);
   const { sequence } = (await world.store.listTimeline({})).findLast(({ kind }) => kind === 'approval-asked')!;
   const presenter = createCardRenderer(world.deps);
   const subject = { kind: 'timeline-entry', sequence } as const;
   expect((await presenter.render(subject, 'slack'))?.calls).toEqual(['slack:U2']);
   await world.type('bob', 'reject');
-  expect((await presenter.render(subject, 'slack'))?.calls).toEqual([]);
+  expect(await presenter.render(subject, 'slack')).toBeNull();
 });
 
 test('a plan that expires during a command also gets the expiry notice in its thread', async () => {

@@ -3,7 +3,7 @@ import { describe, expect, test, vi } from 'vitest';
 import { formatRunHeadline } from '../../src/messages/cards/run.ts';
 import { createOutbox } from '../../src/outbox/outbox.ts';
 import type { Address, ChatPort, DeliveryResult, RenderedMessage } from '../../src/ports/chat.ts';
-import type { CardSubject, Store } from '../../src/ports/store.ts';
+import { type CardSubject, type Store, StoreError } from '../../src/ports/store.ts';
 import { aCard, aDraft, anEntry, aRun, RUN_A } from '../support/contract/store-fixtures.ts';
 import { SILENT_LOG } from '../support/system/silent-log.ts';
 import { createFakeTime, type FakeTime } from '../support/system/fake-clock.ts';
@@ -306,6 +306,28 @@ describe('the outbox', () => {
     });
     await fixture.outbox.idle();
     expect(fixture.calls.map(({ text }) => text)).toEqual(['at last']);
+  });
+
+  test('on a full disk, sends each card once, and records the deliveries when there is space', async () => {
+    const { store, outbox, calls, answers } = await createOutboxFixture(undefined, aDraft(aRun(), { cards: [] }));
+    for (const card of [aCard('refused'), aCard('alert'), aCard('reply', RUN_A, 'alert')]) await store.addCard(card);
+    const full = new StoreError({ code: 'data-full', text: 'The disk is full.', next: 'Free some space.' });
+    const writes = (['recordDelivery', 'recordDeliveryFailure'] as const).map((method) =>
+      vi.spyOn(store, method).mockRejectedValue(full),
+    );
+    answers.push({ kind: 'gone', reason: 'The channel was deleted.' });
+    await outbox.idle();
+    await outbox.idle();
+    expect(calls.map(({ verb, thread }) => [verb, thread])).toEqual([
+      ['post', null],
+      ['post', null],
+      ['post', 'x-alert'],
+    ]);
+
+    for (const write of writes) write.mockRestore();
+    await outbox.idle();
+    expect([calls.length, await store.pendingCards()]).toEqual([3, 0]);
+    expect((await store.findCard('reply'))?.externalId).toBe('x-reply');
   });
 
   test('leaves cards pending for a platform that this process is not connected to', async () => {

@@ -30,14 +30,23 @@ async function setUp(statuses: number[] = []) {
       [anEntry('It happened.', { kind, cluster: 'prod', run: null, actor: 'lockstep', ...more })],
       time.clock.nowMs(),
     );
-  async function start() {
-    const outbox = createOutbox({ store, chats: new Map(), webhook: createWebhook(url), ...time, log });
+  async function start(more = {}) {
+    const outbox = createOutbox({ store, chats: new Map(), webhook: createWebhook(url), ...time, log, ...more });
     onTestFinished(() => outbox.stop());
     await outbox.idle();
     return outbox;
   }
   return { received, server, url, time, logged, append, start };
 }
+
+test('skips a reminder that is outdated', async () => {
+  const { received, append, start } = await setUp();
+  const outbox = await start({ isOutdatedReminder: async ({ says }) => says?.[0].code === 'reminder' });
+  await append('watch-said', { says: [{ code: 'reminder' }] });
+  await append('incident-resolved');
+  await outbox.idle();
+  expect(received.map(({ event }) => event)).toEqual(['incident.resolved']);
+});
 
 test('sends each event once and in order, also across a restart, and none from before the webhook was set', async () => {
   const { received, append, start } = await setUp();

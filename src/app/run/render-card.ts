@@ -77,9 +77,9 @@ export function createCardRenderer(deps: RenderDeps): CardPresenter {
         }
         case 'timeline-entry': {
           const entry = await deps.store.findTimelineEntry(subject.sequence);
-          return entry === null
-            ? null
-            : withTopic(deps, await renderEntry(deps, entry, platform), entry.run, entry.incident);
+          if (entry === null) return null;
+          const rendered = await renderEntry(deps, entry, platform);
+          return rendered === null ? null : withTopic(deps, rendered, entry.run, entry.incident);
         }
         default:
           return assertNever(subject);

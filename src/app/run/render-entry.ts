@@ -24,6 +24,13 @@ import { findOngoingOutage } from '../problems/stored-outages.ts';
 import { loadIncidentSubject, MAX_FILE_ENTRIES, renderExportFile } from '../incident/timeline-export.ts';
 import { loadPackaging } from '../status/run-history.ts';
 import {
+  asksForAcknowledgment,
+  isAlertReminder,
+  isOutdatedReminder,
+  isReportReminder,
+  reportsPause,
+} from './late-reminders.ts';
+import {
   getApproverMentions,
   getRequesterMentions,
   loadIncidentMentions,
@@ -33,11 +40,13 @@ import {
 
 export type RenderDeps = Pick<AppDeps, 'store' | 'clock' | 'clusters' | 'tokenKey' | 'codeVersion'>;
 
+/** Returns null for a reminder that is outdated. */
 export async function renderEntry(
   deps: RenderDeps,
   entry: TimelineEntry,
   platform: Platform,
-): Promise<RenderedMessage> {
+): Promise<RenderedMessage | null> {
+  if (await isOutdatedReminder(deps.store, entry)) return null;
   const pkg = await loadPackaging(deps.store, entry.cluster);
   const run = (entry.run === null ? null : await deps.store.findRun(entry.run)) ?? undefined;
   const actions = asksForAcknowledgment(entry)
@@ -78,27 +87,12 @@ function postsReport({ kind, says }: TimelineEntry): boolean {
   return kind === 'incident-resolved' || says?.[0]?.code === 'incident-report';
 }
 
-function isReportReminder({ says }: TimelineEntry): boolean {
-  return says?.[0]?.code === 'incident-report-reminder';
-}
-
 async function renderReportFiles(deps: RenderDeps, entry: TimelineEntry): Promise<readonly FileAttachment[]> {
   const incident = entry.incident === null ? null : await deps.store.findIncident(entry.incident);
   if (incident === null) return [];
   const file = await renderExportFile({}, await loadIncidentSubject(deps, incident), 'html');
   const caption = TIMELINE_CARD.report(formatTimelineSubject('incident', incident.id));
   return file.ok ? [{ ...file.value, caption }] : [];
-}
-
-function isAlertReminder({ says }: TimelineEntry): boolean {
-  return says?.[0]?.code === 'reminder';
-}
-
-/** Such a message is in the channel, far from the incident's card. */
-function asksForAcknowledgment(entry: TimelineEntry): boolean {
-  const [payload] = entry.says ?? [];
-  if (payload?.code === 'reachable') return payload.mentions === true;
-  return payload?.code === 'relapse' || isAlertReminder(entry);
 }
 
 /** In a shared outage, Acknowledge is that of the card that stands for all its clusters. */
@@ -143,21 +137,18 @@ function buildActions(deps: RenderDeps, entry: TimelineEntry, platform: Platform
   return buildCommandActions(deps.tokenKey, [{ label: 'Plan upgrade', line: `upgrade ${cluster}`, style: 'primary' }]);
 }
 
-/** A pause or its reminder. A resume that is refused only answers the user who has just asked for it. */
-function reportsPause({ kind, run, says = [] }: TimelineEntry): boolean {
-  if (kind === 'run-paused') return !says.some(({ code }) => code === 'not-resumed');
-  return kind === 'watch-said' && run !== null && says.some((event) => 'mentions' in event);
-}
-
 /**
  * A reminder mentions the approvers while approval is still pending. An incident that is escalated, reopened or
- * joined by a new alert mentions the cluster's `notify` list again, as does any other reminder.
+ * joined by a new alert mentions the cluster's `notify` list again, as does any other reminder. A pause or an alert that
+ * is over when its message is delivered mentions nobody.
  */
 async function loadMentions(deps: RenderDeps, entry: TimelineEntry, run: Run | undefined): Promise<readonly string[]> {
   const cluster = entry.cluster === null ? undefined : findCluster(deps, entry.cluster);
-  if (run !== undefined && reportsPause(entry)) return loadStoppedRunMentions(deps.store, cluster, run);
-  if (entry.incident !== null && isReportReminder(entry))
-    return loadLeadMentions(deps.store, cluster, await deps.store.findIncident(entry.incident));
+  if (run !== undefined && reportsPause(entry))
+    return run.state === 'paused' ? loadStoppedRunMentions(deps.store, cluster, run) : [];
+  const incident = entry.incident === null ? null : await deps.store.findIncident(entry.incident);
+  if (isReportReminder(entry)) return loadLeadMentions(deps.store, cluster, incident);
+  if (run === undefined && incident?.state === 'resolved') return [];
   if (isAlertReminder(entry))
     return loadIncidentMentions(deps, (await findOngoingOutage(deps.store, entry.cluster))?.lead ?? entry.cluster);
   if (entry.kind === 'incident-worsened' || entry.kind === 'incident-reopened')
