@@ -66,7 +66,7 @@ export async function muteCluster(
   const title = WATCH_SETTING_TEXT.muted(cluster.name, mute);
   const replacement = replaced === null ? null : WATCH_SETTING_TEXT.replaces(replaced);
   const setting = {
-    ...withAuthor(before, by),
+    ...before,
     mutedFrom: mute.from ?? undefined,
     mutedUntil: until,
     mutedBy: by,
@@ -86,7 +86,7 @@ export async function unmuteCluster(ctx: CommandContext, cluster: ClusterConfig)
   const remarks = isMonitored ? '' : WATCH_SETTING_TEXT.noAlerts(cluster.name);
   if (mute === null) return { title: WATCH_SETTING_TEXT.notMuted(cluster.name), remarks };
   const title = WATCH_SETTING_TEXT.unmuted(cluster.name, by, mute);
-  await commitSetting(ctx, cluster, withoutMute(withAuthor(before, by)), joinSentences(title, remarks));
+  await commitSetting(ctx, cluster, withoutMute(before), joinSentences(title, remarks));
   return { title, remarks };
 }
 
@@ -101,11 +101,6 @@ async function loadSituation({ deps, person }: CommandContext, cluster: ClusterC
   const before = await findWatchSetting(deps.store, cluster.name);
   const isMonitored = getWatchPeriod(cluster, before, getWatchScope(deps.chats)) !== null;
   return { before, by: formatPerson(person), now: deps.clock.nowMs(), isMonitored };
-}
-
-/** A mute must not hide who has turned monitoring off. */
-function withAuthor(setting: WatchSetting, by: string): WatchSetting {
-  return setting.on === false ? setting : { ...setting, by };
 }
 
 function formatEndedMute(before: WatchSetting, now: number): string | null {

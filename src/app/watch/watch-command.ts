@@ -175,7 +175,7 @@ async function loadWatchStatus({ deps }: CommandContext, cluster: ClusterConfig)
     cluster: cluster.name,
     accepted: listAccepted(record.problems).filter((warning) => !hasExpired(warning, clock.nowMs())),
     periodMs: getWatchPeriod(cluster, setting, getWatchScope(deps.chats)),
-    by: setting.by,
+    by: setting.on === null ? null : setting.by,
     off: setting.on === false ? { reason: setting.offReason ?? null } : null,
     mute: findMute(setting, clock.nowMs()),
     lastProbeAt: members?.at ?? null,

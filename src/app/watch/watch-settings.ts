@@ -25,7 +25,7 @@ const SETTING = z.object({
   mutedFrom: z.number().optional().catch(undefined),
   /** End of the mute, in ms since the epoch. */
   mutedUntil: z.number().nullable().catch(null),
-  /** Description of the user who turned monitoring off or, while it is on, who last changed the setting. */
+  /** Description of the user who turned monitoring on or off. Up to 0.7.0, a mute also set it. */
   by: z.string().nullable().catch(null),
   mutedBy: z.string().optional().catch(undefined),
   muteReason: z.string().optional().catch(undefined),

@@ -122,6 +122,17 @@ describe('watch list', () => {
     ]);
   });
 
+  test.each([
+    ['no one has set', [], null],
+    ['another user has turned on', ['watch on prod'], 'console:alice (OS user root)'],
+    ['another user has turned off', ['watch off prod'], 'console:alice (OS user root)'],
+  ])('a mute does not make its user the author of a setting that %s', async (_case, lines, setBy) => {
+    world = createWorld({ observation: HEALTHY, clusters: [aCluster({ roles: { operators: ['*'], approvers: [] } })] });
+    await world.type('alice', ...lines);
+    for (const line of ['watch mute prod 2h', 'watch unmute prod'])
+      expect(only(await world.type('carol', line), 'watch').clusters).toMatchObject([{ setBy }]);
+  });
+
   test('reports an unknown cluster and enables nothing', async () => {
     setUp([PROD, EDGE]);
     expect(await runCommand('watch list nope')).toContain('Unknown cluster "nope". Next: /lxd watch list');
