@@ -31,6 +31,28 @@ describe('an incident', () => {
     expect(reasons[0].text).toBe(`No unresolved incident. The latest incident, ${id} on prod, is resolved.`);
   });
 
+  test.each([
+    ['incident lead', 100],
+    ['incident resolve', 2_500],
+    ['incident note', 8_000 - 'incident note '.length],
+    ['incident ack', 8_000 - 'incident ack '.length],
+  ])('takes a text for "%s" up to its limit, and refuses a longer one', async (command, limit) => {
+    setUp();
+    await openIncident();
+    const words = (length: number): string => 'word '.repeat(length).slice(0, length - 1) + 's';
+    const head = await world.store.timelineHead();
+    expect(only(await world.type('alice', `${command} ${words(limit + 1)}`), 'problem').text).toMatch(/limit is \d+/);
+    expect(await world.store.timelineHead()).toEqual(head);
+    await world.type('alice', `${command} ${words(limit)}`);
+    expect(JSON.stringify(await world.store.listTimeline({ after: head.sequence }))).toContain(words(limit));
+  });
+
+  test('refuses a text after the number of a button if no command could hold it', async () => {
+    setUp();
+    await world.type('alice', 'recover prod');
+    expect(only(await world.type('bob', `2 ${'word '.repeat(2_000)}`), 'problem').code).toBe('line-too-long');
+  });
+
   test('gets a public card and a private reply when a user opens it', async () => {
     setUp();
     const lines = await world.type('alice', 'incident open prod "no member answers" --severity critical');

@@ -87,8 +87,10 @@ test('a configuration file that is too large is refused without being read', () 
   const path = join(directory.path, 'clusters.yaml');
   writeFileSync(path, `clusters: {}\n${'#'.repeat(1_048_576)}`);
   const read = nodeFiles.read(path);
+  const loaded = loadConfig({ cwd: directory.path, env: {}, clusters: 'required' });
   directory.remove();
   expect(read).toEqual({ kind: 'unreadable', reason: 'too-large' });
+  expect(loaded).toMatchObject({ error: [{ next: expect.stringMatching(/^Check that this is the right file/) }] });
 });
 
 describe('security warnings and defaults at startup', () => {

@@ -25,6 +25,7 @@ import { createRateLimiter, rateLimitProblem, type RateLimiter } from './rate-li
 import { addChatNote, type ChatNote } from '../incident/chat-note.ts';
 import { parseFields, type Fields } from '../parser/parse-fields.ts';
 import { buildParserHints, parseLine, type ParsedLine } from '../parser/parse.ts';
+import { checkLineLength } from '../parser/tokenize.ts';
 import { handleButtonClick } from './button-click.ts';
 import type { Command } from '../parser/command-definition.ts';
 import { NO_IMPLIED_CLUSTER, UNAVAILABLE_THREAD, type Place } from '../context/place.ts';
@@ -147,6 +148,11 @@ async function dispatchEvent(
   const claim = await claimDelivery(base.deps, inbound);
   if (claim === 'seen') return { kind: 'duplicate', background: false };
   if (shutdown.begun.aborted) return null;
+  const tooLong = received.body.kind === 'press' ? checkLineLength(received.body.text ?? '') : null;
+  if (tooLong !== null) {
+    await replyWithProblem(base, tooLong);
+    return HANDLED;
+  }
   const ctx = { ...base, place: await resolveInboundPlace(base, inbound) };
   if (claim !== 'new') {
     await handleWithFullDisk(ctx, commands, inbound, claim);

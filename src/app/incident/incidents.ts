@@ -5,6 +5,7 @@
 import type { Part } from '../../chat/build.ts';
 import { incidentAnswer, incidentData, incidentsData, incidentsMessage } from '../../chat/views/incident.ts';
 import { requireIncidentId, type ClusterName } from '../../domain/common/ids.ts';
+import type { Problem } from '../../domain/common/problem.ts';
 import { formatPerson, toPrincipal } from '../../domain/common/person.ts';
 import { lxdCommand, unprefixedCommand } from '../../domain/common/rich-text.ts';
 import type { Diagnosis } from '../../domain/diagnosis/types.ts';
@@ -219,6 +220,23 @@ export async function showIncident(ctx: CommandContext, incident: Incident): Pro
   await replyWithIncident(ctx, summary, incident, location ?? []);
 }
 
+/** Every card of the incident shows the lead. */
+const MAX_LEAD_LENGTH = 100;
+
+function checkTextLength(change: IncidentChange): Problem | null {
+  if (change.kind === 'lead') return checkLength('name of the lead', change.who, MAX_LEAD_LENGTH);
+  return change.kind === 'resolve' ? checkLength('summary', change.summary ?? '', MAX_FIELD_LENGTHS.summary) : null;
+}
+
+function checkLength(name: string, { length }: string, limit: number): Problem | null {
+  if (length <= limit) return null;
+  return {
+    code: 'bad-argument',
+    text: `The ${name} is too long: ${length} characters, and the limit is ${limit}. Nothing was changed.`,
+    next: 'Shorten it, and put the rest in a note.',
+  };
+}
+
 interface ChangeOptions {
   /** It is set only if the change succeeds. */
   readonly severity?: IncidentSeverity | null;
@@ -235,6 +253,8 @@ export async function changeIncident(
   const action = change.kind === 'acknowledge' && severity === null ? 'intervene' : 'operate';
   const refusal = findRoleRefusal(ctx.person, action, requireCluster(ctx.deps, incident.cluster));
   if (refusal !== null) return refuse(ctx, formatRefusedActionTitle('change', incident.id), refusal);
+  const tooLong = checkTextLength(change);
+  if (tooLong !== null) return replyWithProblem(ctx, tooLong);
   const isEnding = (change.kind === 'resolve' || change.kind === 'mitigate') && incident.state !== 'resolved';
   const remaining = isEnding ? await findRemaining(ctx, incident) : null;
   const moment = { at: ctx.deps.clock.nowMs(), by: formatPerson(ctx.person) };

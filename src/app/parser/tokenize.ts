@@ -28,14 +28,19 @@ const DOUBLE = '"\u201c\u201d\u201e\u201f\u00ab\u00bb';
 const SINGLE = "'\u2018\u2019\u201a\u201b";
 const SPACE = /[\s\u00a0\u2007\u202f]/;
 
+/** The limit also applies to the text that is entered for a button. */
+export function checkLineLength(text: string): Problem | null {
+  if (text.length <= MAX_LINE) return null;
+  return {
+    code: 'line-too-long',
+    text: `The command is too long: ${text.length} characters, and the limit is ${MAX_LINE}.`,
+    next: 'Shorten the text, or type "help" to see the command syntax.',
+  };
+}
+
 export function tokenize(text: string): Result<readonly Token[], Problem> {
-  if (text.length > MAX_LINE) {
-    return err({
-      code: 'line-too-long',
-      text: `The command is too long: ${text.length} characters, and the limit is ${MAX_LINE}.`,
-      next: 'Shorten the text, or type "help" to see the command syntax.',
-    });
-  }
+  const tooLong = checkLineLength(text);
+  if (tooLong !== null) return err(tooLong);
   const tokens: Token[] = [];
   let at = 0;
   while (at < text.length) {

@@ -16,15 +16,25 @@ function formatMissingFile(reason: string | null): string {
   return reason === null ? 'File not found.' : `Cannot read the file (${formatReadError(reason)}).`;
 }
 
+/** Another permission does not help if the path names the wrong thing. */
+const UNREADABLE_ADVICE: Readonly<Record<string, string>> = {
+  'no-regular-file': 'Use a regular file',
+  'too-large': 'Check that this is the right file and make it smaller',
+};
+
+function formatAdvice(reason: string, otherwise = 'Make it readable'): string {
+  return UNREADABLE_ADVICE[reason] ?? otherwise;
+}
+
 /** In these messages, `reason` is the reason a file cannot be read, or null if the file does not exist. */
 export const CONFIG_FILE_ERRORS = {
   env: (reason: string | null): Hint => ({
     text: formatMissingFile(reason),
-    next: 'Copy .env.example to this path, or correct the path.',
+    next: `${reason === null ? 'Copy .env.example to this path' : formatAdvice(reason)}, or correct the path.`,
   }),
   clusters: (reason: string | null): Hint => ({
     text: formatMissingFile(reason),
-    next: `${reason === null ? 'Create it with "lockstep init USER@MEMBER"' : 'Make it readable'}, or select another file with --config or LOCKSTEP_CONFIG.`,
+    next: `${reason === null ? 'Create it with "lockstep init USER@MEMBER"' : formatAdvice(reason)}, or select another file with --config or LOCKSTEP_CONFIG.`,
   }),
   encoding: (file: string): Hint => ({
     text: `${file} is not encoded as UTF-8.`,
@@ -53,7 +63,7 @@ export const CONFIG_FILE_ERRORS = {
   }),
   credentialUnreadable: (reason: string): Hint => ({
     text: `This credential cannot be read (${formatReadError(reason)}) and is ignored.`,
-    next: 'Fix the owner and permissions of the credential file.',
+    next: `${formatAdvice(reason, 'Fix the owner and permissions of the credential file')}.`,
   }),
 } as const;
 
