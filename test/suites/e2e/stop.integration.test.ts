@@ -106,7 +106,7 @@ test.each(['is slow', 'hangs'])('each command gets a true answer while a probe %
   expect(sent.filter(({ readAnswers }) => !readAnswers().some(isAnswer)).map(({ line }) => line)).toEqual([]);
   expect(sent.flatMap(({ readAnswers }) => readAnswers()).filter((text) => !isAnswer(text))).toEqual([]);
   const { stdout: timeline } = await run(['timeline', 'rehearsal', '--format', 'csv', ...paths]);
-  for (const { line, readAnswers } of sent.filter(({ line }) => line.startsWith('incident note'))) {
+  for (const { line, readAnswers } of sent.filter((each) => each.line.startsWith('incident note'))) {
     const isStored = timeline.includes(line.replace('incident note ', ''));
     expect(NOT_DONE.test(readAnswers().join()), line).toBe(!isStored);
   }
