@@ -26,10 +26,18 @@ export interface FileAttachment {
   readonly caption?: string;
 }
 
+/** A file that is too long to hold in memory. Its text can be read once, while the store is open. */
+export interface StreamedFile {
+  readonly name: string;
+  readonly text: AsyncIterable<string>;
+}
+
 export interface RenderedMessage {
   readonly message: Message;
   readonly data: JsonOutput | null;
   readonly files?: readonly FileAttachment[];
+  /** Only for the shell and a standalone console. */
+  readonly streamedFile?: StreamedFile;
   /**
    * The principals to mention when the message is first posted. Edits mention no one. Each platform uses only its own
    * principals.

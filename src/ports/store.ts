@@ -11,7 +11,7 @@ import type { Incident, IncidentState, Attribution, NewIncident } from '../domai
 import type { IncidentCause } from '../domain/incident/lead-up.ts';
 import type { StepNote } from '../domain/timeline/run-details.ts';
 import type { RunEvent } from '../domain/timeline/event-payloads.ts';
-import type { ApprovalRecord, Run, RunState, StepState } from '../domain/run/run.ts';
+import type { ApprovalRecord, Run, RunState, RunSummary, StepState } from '../domain/run/run.ts';
 import type { NewTimelineEntry, TimelineEntry } from '../domain/timeline/timeline.ts';
 import type { Address } from './chat.ts';
 
@@ -183,6 +183,8 @@ export interface MetaEntry {
 export interface TimelineQuery {
   /** Null selects entries that belong to no cluster. */
   readonly cluster?: ClusterName | null;
+  /** Selects the entries of any of these, which must be distinct. */
+  readonly clusters?: readonly (ClusterName | null)[];
   readonly run?: RunId;
   readonly incident?: IncidentId;
   readonly kind?: TimelineEntry['kind'];
@@ -190,10 +192,25 @@ export interface TimelineQuery {
   readonly member?: string;
   /** Selects entries that happened at or after this time, in ms since the epoch. */
   readonly from?: number;
+  /** Selects entries that happened before this time. */
+  readonly before?: number;
+  /** Selects the entries with these sequence numbers. */
+  readonly sequences?: readonly number[];
   /** Selects entries with a higher sequence number. */
   readonly after?: number;
   /** Selects entries up to and including this sequence number. */
   readonly until?: number;
+  readonly limit?: number;
+}
+
+export interface IncidentQuery {
+  readonly cluster?: ClusterName;
+  /** Selects the incidents of any of these. */
+  readonly clusters?: readonly ClusterName[];
+  readonly states?: readonly IncidentState[];
+  readonly severity?: Incident['severity'];
+  /** Selects the incidents that were resolved at or after this time, in ms since the epoch. */
+  readonly resolvedFrom?: number;
   readonly limit?: number;
 }
 
@@ -212,6 +229,11 @@ export interface Store {
     readonly order?: 'start';
     readonly limit?: number;
   }): Promise<readonly Run[]>;
+  /** Newest first. It reads no plans or steps. */
+  listRunSummaries(query: {
+    readonly clusters: readonly ClusterName[];
+    readonly limit?: number;
+  }): Promise<readonly RunSummary[]>;
   /** Returns a scheduled run only if no other run is open. */
   findActiveRun(cluster: ClusterName): Promise<Run | null>;
   /**
@@ -285,11 +307,9 @@ export interface Store {
   /** Returns the cluster's unresolved incident, if any. */
   findOpenIncident(cluster: ClusterName): Promise<Incident | null>;
   /** Newest first. */
-  listIncidents(query: {
-    readonly cluster?: ClusterName;
-    readonly states?: readonly IncidentState[];
-    readonly limit?: number;
-  }): Promise<readonly Incident[]>;
+  listIncidents(query: IncidentQuery): Promise<readonly Incident[]>;
+  /** Newest first. */
+  listIncidentIds(clusters: readonly ClusterName[]): Promise<readonly IncidentId[]>;
 
   /**
    * Appends entries to the timeline. An entry without an incident is assigned its run's incident, or else its cluster's

@@ -8,6 +8,7 @@ import { toVisibleLine, toVisibleLines } from '../domain/common/escape-text.ts';
 import type { ReportSubject } from '../domain/incident/report-subject.ts';
 import { formatReportEntryText } from '../messages/report/common.ts';
 import { isoTime } from '../text/time.ts';
+import { listBatches, renderEntries, type Rendering, withDetails } from './rendering.ts';
 
 export const CSV_COLUMNS = [
   'sequence',
@@ -40,9 +41,22 @@ export const CSV_COLUMNS = [
  */
 const BOM = '\ufeff';
 
-export function renderCsvReport({ entries }: ReportSubject): string {
-  const text = [CSV_COLUMNS, ...entries.map(toRow)].map((row) => `${row.map(escapeCell).join(',')}\r\n`).join('');
-  return /^\p{ASCII}*$/u.test(text) ? text : `${BOM}${text}`;
+export function* renderCsvReport({ entries }: ReportSubject): Rendering {
+  if (!(yield* isAscii(entries))) yield BOM;
+  yield renderCells(CSV_COLUMNS);
+  yield* renderEntries(entries, (entry) => renderCells(toRow(entry)));
+}
+
+function* isAscii(entries: readonly OrderedEntry[]): Rendering<boolean> {
+  for (const batch of listBatches(entries)) {
+    const cells = (yield* withDetails(batch)).flatMap(toRow);
+    if (cells.some((cell) => /\P{ASCII}/u.test(cell))) return false;
+  }
+  return true;
+}
+
+function renderCells(cells: readonly string[]): string {
+  return `${cells.map(escapeCell).join(',')}\r\n`;
 }
 
 function toRow({ entry, lateMs, correctedBy }: OrderedEntry): readonly string[] {

@@ -6,7 +6,8 @@ import { renderHtmlReport } from './html.ts';
 import { renderJsonReport } from './json.ts';
 import { renderMarkdownReport } from './markdown.ts';
 import type { ReportSubject } from '../domain/incident/report-subject.ts';
-import { renderSvgReport } from './svg/chart.ts';
+import { type Rendering, toText } from './rendering.ts';
+import { renderChart } from './svg/chart.ts';
 
 export const TEXT_FORMATS = ['md', 'json', 'csv', 'html', 'svg'] as const;
 export type TextFormat = (typeof TEXT_FORMATS)[number];
@@ -22,16 +23,16 @@ export const REPORT_FORMAT_INFO: Readonly<Record<ReportFormat, { readonly name: 
   png: { name: 'a PNG image', mime: 'image/png' },
 };
 
-const RENDERERS: Readonly<Record<TextFormat, (subject: ReportSubject) => string>> = {
+export const RENDERERS: Readonly<Record<TextFormat, (subject: ReportSubject) => Rendering>> = {
   md: renderMarkdownReport,
   json: renderJsonReport,
   csv: renderCsvReport,
   html: renderHtmlReport,
-  svg: renderSvgReport,
+  svg: renderChart,
 };
 
 export function renderReport(subject: ReportSubject, format: TextFormat): string {
-  return RENDERERS[format](subject);
+  return toText(RENDERERS[format](subject));
 }
 
 /**

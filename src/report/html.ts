@@ -13,7 +13,8 @@ import { layOutReport } from '../messages/report/layout.ts';
 import { formatReportTitle } from '../messages/report/title.ts';
 import { PAGE_SCRIPT, PAGE_STYLE, buildContentSecurityPolicy } from './html-page.ts';
 import type { ReportSubject } from '../domain/incident/report-subject.ts';
-import { renderSvgReport } from './svg/chart.ts';
+import { joinLines, renderEntries, type Rendering, renderRuns } from './rendering.ts';
+import { renderChart } from './svg/chart.ts';
 import { listExecutedScripts } from './executed-scripts.ts';
 import {
   formatEntryKind,
@@ -29,11 +30,10 @@ import { isoTime, shortTime } from '../text/time.ts';
 import { REPORT_PAGE, formatChainHeadFooter } from '../messages/report/page.ts';
 import { getPackaging } from '../domain/observation/packaging.ts';
 
-export function renderHtmlReport(subject: ReportSubject): string {
+export function* renderHtmlReport(subject: ReportSubject): Rendering {
   const title = escape(formatReportTitle(subject));
   const { dateline, draftNotice, opening, tables, details } = layOutReport(subject);
-  const charts = [renderSvgReport(subject, 'auto', 'embedded'), renderSvgReport(subject, 'auto', 'phone')];
-  return [
+  yield joinLines([
     '<!doctype html>',
     '<html lang="en">',
     '<head>',
@@ -53,21 +53,31 @@ export function renderHtmlReport(subject: ReportSubject): string {
     '<div class="opening">',
     ...opening.flatMap(renderSection),
     '</div>',
-    `<figure tabindex="0" role="region" aria-label="${REPORT_PAGE.chart()}">${charts.join('')}</figure>`,
+  ]);
+  yield `<figure tabindex="0" role="region" aria-label="${REPORT_PAGE.chart()}">`;
+  yield* renderChart(subject, 'auto', 'embedded');
+  yield* renderChart(subject, 'auto', 'phone');
+  yield joinLines([
+    '</figure>',
     ...tables.flatMap(renderSection),
-    ...renderFold(REPORT_PAGE.details(), [
-      ...details.flatMap(renderSection),
-      `<p><small>${formatChainHeadFooter(subject, (text) => `<code>${text}</code>`)}</small></p>`,
-    ]),
-    ...renderFold(REPORT_PAGE.fullLog(), renderTimeline(subject)),
-    ...renderFold(REPORT_PAGE.commands(), renderCommands(subject.runs)),
+    openFold(REPORT_PAGE.details()),
+    ...details.flatMap(renderSection),
+    `<p><small>${formatChainHeadFooter(subject, (text) => `<code>${text}</code>`)}</small></p>`,
+    '</details>',
+    openFold(REPORT_PAGE.fullLog()),
+  ]);
+  yield* renderTimeline(subject);
+  yield joinLines(['</details>', openFold(REPORT_PAGE.commands())]);
+  if (subject.runs.length === 0) yield `<p>${REPORT_PAGE.noRun()}</p>\n`;
+  yield* renderRuns(subject.runs, (run) => joinLines(renderCommands(run)));
+  yield joinLines([
+    '</details>',
     '</main>',
     `<footer><p>${REPORT_PAGE.generated(renderTime(subject.madeAt), escape(subject.generator))}</p></footer>`,
     `<script>${PAGE_SCRIPT}</script>`,
     '</body>',
     '</html>',
-    '',
-  ].join('\n');
+  ]);
 }
 
 function renderSection({ id, title, blocks }: Section): readonly string[] {
@@ -79,8 +89,8 @@ function renderSection({ id, title, blocks }: Section): readonly string[] {
   ];
 }
 
-function renderFold(title: string, lines: readonly string[]): readonly string[] {
-  return [`<details class="fold"><summary><h2>${title}</h2></summary>`, ...lines, '</details>'];
+function openFold(title: string): string {
+  return `<details class="fold"><summary><h2>${title}</h2></summary>`;
 }
 
 function renderBlock(block: Block): readonly string[] {
@@ -117,10 +127,10 @@ function renderTable(columns: readonly string[], rows: readonly (readonly string
   ];
 }
 
-function renderTimeline({ entries, members, range }: ReportSubject): readonly string[] {
+function* renderTimeline({ entries, members, range }: ReportSubject): Rendering {
   const kinds = new Set(entries.map(({ entry }) => getKindGroup(getDisplayKind(entry))));
   const shown = KIND_GROUPS.filter((kind) => kinds.has(kind));
-  return [
+  yield joinLines([
     '<form id="filter" hidden><fieldset><legend>Filter</legend>',
     `<label>Member <select id="member"><option value="">all</option><option value="-">${REPORT_PAGE.noMember()}</option>${members.map((name) => `<option>${escape(name)}</option>`).join('')}</select></label>`,
     ...shown.map(
@@ -133,9 +143,9 @@ function renderTimeline({ entries, members, range }: ReportSubject): readonly st
     `<table id="timeline"${isOneDay(range) ? ' class="one-day"' : ''}><thead><tr>`,
     ...['#', 'Time', 'Kind', 'Actor', 'Member', 'Event'].map(renderColumnHeader),
     '</tr></thead><tbody>',
-    ...entries.map(renderRow),
-    '</tbody></table></div>',
-  ];
+  ]);
+  yield* renderEntries(entries, (ordered) => `${renderRow(ordered)}\n`);
+  yield '</tbody></table></div>\n';
 }
 
 function renderColumnHeader(name: string): string {
@@ -161,31 +171,28 @@ function renderRow(ordered: OrderedEntry): string {
   ].join('');
 }
 
-function renderCommands(runs: readonly Run[]): readonly string[] {
-  if (runs.length === 0) return [`<p>${REPORT_PAGE.noRun()}</p>`];
-  return runs.flatMap((run) => {
-    const sent = listExecutedScripts(run).map(({ id, text, steps }) => {
-      const members = steps.map(
-        (step) =>
-          `<li><strong>${escape(step.member)}</strong>: ${escape(formatStepResult(step, getPackaging(run.plan)))}</li>`,
-      );
-      const on = escape(steps.map(({ member }) => member).join(', '));
-      return `<details><summary>${escape(id)} on ${on}</summary><ul>${members.join('')}</ul><pre>${escapeXmlLines(text)}</pre></details>`;
-    });
-    const reasonLines = run.reason === null ? [] : [`<p>Reason: ${escape(run.reason)}</p>`];
-    const explanation = formatRunExplanation(run, getPackaging(run.plan));
-    const end = explanation === null ? [] : [`<p>${escape(explanation)}</p>`];
-    const none = sent.length === 0 ? [`<p>${REPORT_PAGE.nothingSent()}</p>`] : sent;
-    return [
-      `<h3>Run ${run.id}: ${run.strategy}</h3>`,
-      `<p>${escape(formatReportRunSummary(run))}</p>`,
-      ...reasonLines,
-      ...end,
-      '<div class="sent">',
-      ...none,
-      '</div>',
-    ];
+function renderCommands(run: Run): readonly string[] {
+  const sent = listExecutedScripts(run).map(({ id, text, steps }) => {
+    const members = steps.map(
+      (step) =>
+        `<li><strong>${escape(step.member)}</strong>: ${escape(formatStepResult(step, getPackaging(run.plan)))}</li>`,
+    );
+    const on = escape(steps.map(({ member }) => member).join(', '));
+    return `<details><summary>${escape(id)} on ${on}</summary><ul>${members.join('')}</ul><pre>${escapeXmlLines(text)}</pre></details>`;
   });
+  const reasonLines = run.reason === null ? [] : [`<p>Reason: ${escape(run.reason)}</p>`];
+  const explanation = formatRunExplanation(run, getPackaging(run.plan));
+  const end = explanation === null ? [] : [`<p>${escape(explanation)}</p>`];
+  const none = sent.length === 0 ? [`<p>${REPORT_PAGE.nothingSent()}</p>`] : sent;
+  return [
+    `<h3>Run ${run.id}: ${run.strategy}</h3>`,
+    `<p>${escape(formatReportRunSummary(run))}</p>`,
+    ...reasonLines,
+    ...end,
+    '<div class="sent">',
+    ...none,
+    '</div>',
+  ];
 }
 
 /** Wraps the date in its own element, so that the print style can hide it when the report covers a single day. */

@@ -9,12 +9,13 @@ import type { OrderedEntry } from '../domain/timeline/timeline-order.ts';
 import { formatRunExplanation } from '../messages/runs/run.ts';
 import { formatStepNote } from '../messages/runs/step.ts';
 import { buildSwimlanes, findOutages, type Swimlane } from '../domain/incident/swimlanes.ts';
+import { renderEntries, type Rendering, renderRuns } from './rendering.ts';
 import { REPORT_FORMAT } from './schema.ts';
 import type { ReportSubject } from '../domain/incident/report-subject.ts';
 import { isoTime } from '../text/time.ts';
 import { getPackaging } from '../domain/observation/packaging.ts';
 
-export function renderJsonReport(subject: ReportSubject): string {
+export function* renderJsonReport(subject: ReportSubject): Rendering {
   const { kind, name, cluster, madeAt, generator, members, runs, incident, entries, head, range } = subject;
   const lanes = buildSwimlanes(subject);
   const value = {
@@ -35,10 +36,22 @@ export function renderJsonReport(subject: ReportSubject): string {
       to: isoTime(to),
       whole,
     })),
-    runs: runs.map(serializeRun),
-    entries: entries.map(serializeEntry),
   };
-  return `${JSON.stringify(value, null, 2)}\n`;
+  yield JSON.stringify(value, null, 2).slice(0, -'\n}'.length);
+  yield* renderList('runs', (renderItem) => renderRuns(runs, (run) => renderItem(serializeRun(run))));
+  yield* renderList('entries', (renderItem) => renderEntries(entries, (one) => renderItem(serializeEntry(one))));
+  yield '\n}\n';
+}
+
+/** Adds a list to the document, laid out as by `JSON.stringify`. */
+function* renderList(key: string, renderItems: (renderItem: (item: unknown) => string) => Rendering): Rendering {
+  let count = 0;
+  yield `,\n  "${key}": [`;
+  yield* renderItems((item) => {
+    count += 1;
+    return `${count === 1 ? '' : ','}\n${JSON.stringify(item, null, 2)}`.replaceAll('\n', '\n    ');
+  });
+  yield count === 0 ? ']' : '\n  ]';
 }
 
 function serializeEntry({ entry, lateMs, correctedBy }: OrderedEntry): unknown {

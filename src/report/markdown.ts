@@ -16,10 +16,11 @@ import { formatRunExplanation } from '../messages/runs/run.ts';
 import { shortTime } from '../text/time.ts';
 import { escapeMarkdown as escape, fenceMarkdown } from './escape-markdown.ts';
 import { listExecutedScripts } from './executed-scripts.ts';
+import { joinLines, renderEntries, type Rendering, renderRuns } from './rendering.ts';
 
-export function renderMarkdownReport(subject: ReportSubject): string {
+export function* renderMarkdownReport(subject: ReportSubject): Rendering {
   const { dateline, draftNotice, opening, tables, details } = layOutReport(subject);
-  return [
+  yield joinLines([
     `# ${escape(formatReportTitle(subject))}`,
     '',
     ...(dateline === null ? [] : [escape(dateline), '']),
@@ -29,22 +30,23 @@ export function renderMarkdownReport(subject: ReportSubject): string {
     `<summary>${REPORT_PAGE.foldedPart()}</summary>`,
     '',
     ...details.flatMap(renderSection),
-    ...withHeading('Timeline', renderTimeline(subject.entries)),
-    ...withHeading(REPORT_PAGE.commands(), renderCommands(subject.runs)),
+  ]);
+  yield joinLines(['## Timeline', '']);
+  yield* renderTimeline(subject.entries);
+  yield joinLines(['', `## ${REPORT_PAGE.commands()}`, '']);
+  if (subject.runs.length === 0) yield joinLines([REPORT_PAGE.noRun()]);
+  yield* renderRuns(subject.runs, (run) => joinLines(renderCommands(run)));
+  yield joinLines([
+    '',
     REPORT_PAGE.generated(shortTime(subject.madeAt), escape(subject.generator)),
     formatChainHeadFooter(subject, (text) => `\`${text}\``),
     '',
     '</details>',
-    '',
-  ].join('\n');
-}
-
-function withHeading(title: string, lines: readonly string[]): readonly string[] {
-  return [`## ${title}`, '', ...lines, ''];
+  ]);
 }
 
 function renderSection({ title, blocks }: Section): readonly string[] {
-  return withHeading(title, [blocks.map((block) => renderBlock(block).join('\n')).join('\n\n')]);
+  return [`## ${title}`, '', blocks.map((block) => renderBlock(block).join('\n')).join('\n\n'), ''];
 }
 
 function renderBlock(block: Block): readonly string[] {
@@ -68,14 +70,12 @@ function renderCells(cells: readonly string[]): string {
   return `| ${cells.map(escape).join(' | ')} |`;
 }
 
-function renderTimeline(entries: readonly OrderedEntry[]): readonly string[] {
-  if (entries.length === 0) return ['No entries.'];
-  return [
-    `| ${REPORT_PAGE.entryColumns().join(' | ')} |`,
-    '|---:|---|---|---|---|---|',
-    ...entries.map(renderRow),
-    ...entries.flatMap(renderEvidence),
-  ];
+function* renderTimeline(entries: readonly OrderedEntry[]): Rendering {
+  const header = [`| ${REPORT_PAGE.entryColumns().join(' | ')} |`, '|---:|---|---|---|---|---|'];
+  yield joinLines(entries.length === 0 ? ['No entries.'] : header);
+  yield* renderEntries(entries, (ordered) => `${renderRow(ordered)}\n`);
+  const quoting = entries.filter(({ entry }) => entry.evidence !== null);
+  yield* renderEntries(quoting, (ordered) => joinLines(renderEvidence(ordered)));
 }
 
 function renderRow(ordered: OrderedEntry): string {
@@ -91,29 +91,26 @@ function renderEvidence({ entry }: OrderedEntry): readonly string[] {
   return ['', `Entry ${entry.sequence}:`, '', ...fenceMarkdown(entry.evidence, 'text')];
 }
 
-function renderCommands(runs: readonly Run[]): readonly string[] {
-  if (runs.length === 0) return [REPORT_PAGE.noRun()];
-  return runs.flatMap((run) => {
-    const sent = listExecutedScripts(run).flatMap(({ id, text, steps }) => [
-      `#### ${escape(id)} on ${escape(steps.map(({ member }) => member).join(', '))}`,
-      '',
-      ...steps.map((step) => `- **${escape(step.member)}:** ${escape(formatStepResult(step, getPackaging(run.plan)))}`),
-      '',
-      ...fenceMarkdown(text, 'sh'),
-      '',
-    ]);
-    const reasonLines = run.reason === null ? [] : [`Reason: ${escape(run.reason)}`, ''];
-    const explanation = formatRunExplanation(run, getPackaging(run.plan));
-    const end = explanation === null ? [] : [escape(explanation), ''];
-    const none = sent.length === 0 ? [REPORT_PAGE.nothingSent(), ''] : sent;
-    return [
-      `### Run ${run.id}: ${run.strategy}`,
-      '',
-      escape(formatReportRunSummary(run)),
-      '',
-      ...reasonLines,
-      ...end,
-      ...none,
-    ];
-  });
+function renderCommands(run: Run): readonly string[] {
+  const sent = listExecutedScripts(run).flatMap(({ id, text, steps }) => [
+    `#### ${escape(id)} on ${escape(steps.map(({ member }) => member).join(', '))}`,
+    '',
+    ...steps.map((step) => `- **${escape(step.member)}:** ${escape(formatStepResult(step, getPackaging(run.plan)))}`),
+    '',
+    ...fenceMarkdown(text, 'sh'),
+    '',
+  ]);
+  const reasonLines = run.reason === null ? [] : [`Reason: ${escape(run.reason)}`, ''];
+  const explanation = formatRunExplanation(run, getPackaging(run.plan));
+  const end = explanation === null ? [] : [escape(explanation), ''];
+  const none = sent.length === 0 ? [REPORT_PAGE.nothingSent(), ''] : sent;
+  return [
+    `### Run ${run.id}: ${run.strategy}`,
+    '',
+    escape(formatReportRunSummary(run)),
+    '',
+    ...reasonLines,
+    ...end,
+    ...none,
+  ];
 }

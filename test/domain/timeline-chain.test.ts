@@ -92,12 +92,10 @@ describe('the timeline hash chain', () => {
     );
   });
 
-  test('detects a truncated tail only against a head hash that was stored elsewhere', () => {
+  test('accepts a truncated tail, which only its other head shows', () => {
     const chain = buildChain(['a', 'b', 'c']);
     const truncated = chain.slice(0, 2);
-    expect(verifyChain(truncated).kind).toBe('intact');
-    expect(verifyChain(truncated, chain[2]!.hash)).toEqual({ kind: 'broken', sequence: 0, reason: 'head' });
-    expect(verifyChain(chain, chain[1]!.hash).kind).toBe('intact');
+    expect(verifyChain(truncated)).toEqual({ kind: 'intact', entries: 2, head: chain[1]!.hash });
   });
 });
 

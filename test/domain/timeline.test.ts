@@ -54,8 +54,7 @@ describe('optional entry fields', () => {
 describe('the hash chain', () => {
   test('starts from 64 zeros, which is also the head of an empty chain', () => {
     expect(GENESIS_HASH).toBe('0000000000000000000000000000000000000000000000000000000000000000');
-    expect(verifyChain([], GENESIS_HASH)).toEqual({ kind: 'intact', entries: 0, head: GENESIS_HASH });
-    expect(verifyChain([], 'f'.repeat(64))).toEqual({ kind: 'broken', sequence: 0, reason: 'head' });
+    expect(verifyChain([])).toEqual({ kind: 'intact', entries: 0, head: GENESIS_HASH });
   });
 });
 

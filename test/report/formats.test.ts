@@ -1,7 +1,6 @@
 /** All export formats of a timeline contain the same entries, and each format has its documented structure. */
 import { describe, expect, test } from 'vitest';
 import { z } from 'zod';
-import { renderCsvReport } from '../../src/report/csv.ts';
 import { buildReportFileName, renderReport, REPORT_FORMATS, TEXT_FORMATS } from '../../src/report/formats.ts';
 import { REPORT_SCHEMA } from '../../src/report/schema.ts';
 import type { ReportSubject } from '../../src/domain/incident/report-subject.ts';
@@ -40,12 +39,12 @@ describe('a timeline in every format', () => {
     expect(subject.entries.map(({ entry }) => entry.sequence)).toEqual([2, 1]);
     for (const format of ['md', 'html'] as const)
       expect(renderReport(subject, format)).toContain('recorded 10 min later');
-    expect(readCsv(renderCsvReport(subject))[1]?.[4]).toBe('600000');
+    expect(readCsv(renderReport(subject, 'csv'))[1]?.[4]).toBe('600000');
   });
 
   test('starts CSV with a byte-order mark only for non-ASCII text, which Excel on Windows would otherwise garble', () => {
-    expect(renderCsvReport(aSubject([anEntry({ text: 'The rack in the Büro.' })]))).toMatch(/^\ufeffsequence,/);
-    expect(renderCsvReport(aSubject([anEntry()]))).toMatch(/^sequence,/);
+    expect(renderReport(aSubject([anEntry({ text: 'The rack in the Büro.' })]), 'csv')).toMatch(/^\ufeffsequence,/);
+    expect(renderReport(aSubject([anEntry()]), 'csv')).toMatch(/^sequence,/);
   });
 });
 

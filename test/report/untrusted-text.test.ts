@@ -6,9 +6,8 @@ import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { toVisibleLine, toVisibleLines } from '../../src/domain/common/escape-text.ts';
 import type { TimelineEntry } from '../../src/domain/timeline/timeline.ts';
-import { CSV_COLUMNS, renderCsvReport, unescapeCell } from '../../src/report/csv.ts';
-import { renderHtmlReport } from '../../src/report/html.ts';
-import { renderMarkdownReport } from '../../src/report/markdown.ts';
+import { CSV_COLUMNS, unescapeCell } from '../../src/report/csv.ts';
+import { renderReport } from '../../src/report/formats.ts';
 import { renderSvgReport } from '../../src/report/svg/chart.ts';
 import { createIncident } from '../../src/domain/incident/incident.ts';
 import { requireIncidentId } from '../../src/domain/common/ids.ts';
@@ -112,7 +111,7 @@ describe('with arbitrary text', () => {
   test('CSV round-trips the text, and no cell starts like a formula', () => {
     fc.assert(
       fc.property(entries, (list) => {
-        const rows = readCsv(renderCsvReport(aSubject(list)));
+        const rows = readCsv(renderReport(aSubject(list), 'csv'));
         expect(rows).toHaveLength(list.length + 1);
         for (const row of rows) {
           expect(row).toHaveLength(CSV_COLUMNS.length);
@@ -144,7 +143,7 @@ describe('with arbitrary text', () => {
   test('Markdown keeps one row of six cells per entry, without markup', () => {
     fc.assert(
       fc.property(entries, hostile, (list, title) => {
-        const rows = readMarkdownRows(renderMarkdownReport(subjectWith(list, title)));
+        const rows = readMarkdownRows(renderReport(subjectWith(list, title), 'md'));
         expect(rows.map((row) => row.length)).toEqual(list.map(() => 6));
         expect(rows.map((row) => [row[2], row[4]])).toEqual(
           list.map(({ actor, text }) => [toVisibleLine(actor).trim(), toVisibleLine(text).trim()]),
@@ -156,7 +155,7 @@ describe('with arbitrary text', () => {
   test('Markdown has no injected headings outside code fences', () => {
     fc.assert(
       fc.property(entries, hostile, (list, title) => {
-        const report = renderMarkdownReport(subjectWith(list, title));
+        const report = renderReport(subjectWith(list, title), 'md');
         const headings = outsideFences(report).filter((line) => /^#+ /.test(line));
         expect(HEADINGS.map((name) => `## ${name}`)).toEqual(expect.arrayContaining(headings.slice(1)));
         expect(new Set(headings).size).toBe(headings.length);
@@ -167,7 +166,7 @@ describe('with arbitrary text', () => {
   test('HTML is well-formed, has no injected scripts and round-trips the text', () => {
     fc.assert(
       fc.property(entries, hostile, (list, title) => {
-        const root = readMarkup(renderHtmlReport(subjectWith(list, title)), true);
+        const root = readMarkup(renderReport(subjectWith(list, title), 'html'), true);
         expect(findNodes(root, ({ name }) => name === 'script')).toHaveLength(1);
         expect(
           findNodes(root, ({ attributes }) => Object.keys(attributes).some((key) => key.startsWith('on'))),
@@ -216,7 +215,7 @@ test.each([
 });
 
 test('quoted evidence cannot close its code fence', () => {
-  const report = renderMarkdownReport(aSubject([anEntry({ evidence: '```\n# not a heading' })]));
+  const report = renderReport(aSubject([anEntry({ evidence: '```\n# not a heading' })]), 'md');
   expect(report).toContain('````text\n```\n# not a heading\n````');
 });
 
@@ -256,7 +255,12 @@ const ALLOWED_SVG_ELEMENTS = new Set([
 
 function allFormats(list: readonly TimelineEntry[]): readonly string[] {
   const subject = aSubject(list, { head: null });
-  return [renderMarkdownReport(subject), renderCsvReport(subject), renderHtmlReport(subject), renderSvgReport(subject)];
+  return [
+    renderReport(subject, 'md'),
+    renderReport(subject, 'csv'),
+    renderReport(subject, 'html'),
+    renderSvgReport(subject),
+  ];
 }
 
 function outsideFences(markdown: string): readonly string[] {

@@ -3,11 +3,12 @@
  * message and never fails the delivery.
  */
 import { mkdirSync, writeFileSync } from 'node:fs';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { note } from '../../chat/build.ts';
 import type { Block, Message } from '../../chat/message.ts';
 import { findErrorCode } from '../../domain/common/errors.ts';
-import type { FileAttachment } from '../../ports/chat.ts';
+import type { FileAttachment, RenderedMessage } from '../../ports/chat.ts';
 
 /**
  * Writes the files to `directory` and returns the message with one note per file. If `directory` is null, the files are
@@ -19,7 +20,7 @@ export function saveAttachments(message: Message, files: readonly FileAttachment
 }
 
 function saveAttachment(file: FileAttachment, directory: string | null): Block {
-  if (directory === null) return note(`File not saved: ${file.name}`);
+  if (directory === null) return note(formatUnsavedFile(file.name));
   const path = join(directory, file.name);
   try {
     mkdirSync(directory, { recursive: true, mode: 0o700 });
@@ -29,6 +30,29 @@ function saveAttachment(file: FileAttachment, directory: string | null): Block {
     const reason = findErrorCode(error) ?? 'unknown';
     return note(formatFileSaveResult(path, reason));
   }
+}
+
+/** Writes the message's streamed file, and returns the message with a note in its place. */
+export async function saveStreamedFile(rendered: RenderedMessage, directory: string | null): Promise<RenderedMessage> {
+  const { streamedFile: file, message, ...rest } = rendered;
+  if (file === undefined) return rendered;
+  const withNote = (text: string): RenderedMessage => ({
+    ...rest,
+    message: { ...message, blocks: [...message.blocks, note(text)] },
+  });
+  if (directory === null) return withNote(formatUnsavedFile(file.name));
+  const path = join(directory, file.name);
+  try {
+    mkdirSync(directory, { recursive: true, mode: 0o700 });
+    await writeFile(path, file.text, { mode: 0o600 });
+    return withNote(formatFileSaveResult(path, null));
+  } catch (error) {
+    return withNote(formatFileSaveResult(path, findErrorCode(error) ?? 'unknown'));
+  }
+}
+
+function formatUnsavedFile(name: string): string {
+  return `File not saved: ${name}`;
 }
 
 /** `errorCode` is the system error code, or null if the file was written. */

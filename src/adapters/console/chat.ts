@@ -9,7 +9,7 @@ import { isEnded } from '../../domain/run/run.ts';
 import type { Address, ChatPort, DeliveryResult, RenderedMessage } from '../../ports/chat.ts';
 import type { Clock } from '../../ports/system.ts';
 import { toVisibleLine } from '../../chat/visible.ts';
-import { saveAttachments } from './attachments.ts';
+import { saveAttachments, saveStreamedFile } from './attachments.ts';
 import { formatJsonLine } from './json-lines.ts';
 import { createLiveCards, type LiveScreen } from './live-cards.ts';
 import { renderCard, renderMessage, type Layout } from './render.ts';
@@ -90,7 +90,11 @@ export function createConsoleChat(options: ConsoleChatOptions): ConsoleChat {
 
   return {
     platform: 'console',
-    post: (address, rendered, nonce) => Promise.resolve(deliver('post', address, nonce, rendered)),
+    async post(address, rendered, nonce) {
+      const isStreamed = rendered.streamedFile !== undefined;
+      const saved = isStreamed ? await saveStreamedFile(rendered, options.filesDirectory ?? null) : rendered;
+      return deliver('post', address, nonce, saved);
+    },
     edit: (address, id, rendered) => Promise.resolve(deliver('edit', address, id, rendered)),
     button: (n) => last?.actions[n - 1] ?? null,
   };

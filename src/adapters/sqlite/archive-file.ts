@@ -124,7 +124,7 @@ export async function readArchive(path: string): Promise<ArchiveRead> {
   }
   if (header?.format !== 'lockstep-archive') return { kind: 'unreadable', reason: 'foreign' };
   const { after, last } = header;
-  const verdict = verifyChain(entries, null, after);
+  const verdict = verifyChain(entries, after);
   if (verdict.kind === 'broken') return { kind: 'changed', sequence: verdict.sequence };
   const isComplete = verdict.entries === last.sequence && verdict.head === last.hash;
   if (!isComplete) return { kind: 'changed', sequence: Math.min(verdict.entries + 1, last.sequence) };

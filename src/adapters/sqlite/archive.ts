@@ -14,6 +14,7 @@ import type { NewTimelineEntry } from '../../domain/timeline/timeline.ts';
 import { createArchiveFile } from './archive-file.ts';
 import type { Connection } from './connection.ts';
 import { type DataFiles, syncPath } from './data-files.ts';
+import { LIST } from './filter.ts';
 import { findIncidentRow } from './incidents.ts';
 import { META_KEYS } from '../../ports/meta-keys.ts';
 import { findMeta } from './meta.ts';
@@ -125,7 +126,7 @@ async function writeArchive(connection: Connection, path: string, range: Archive
     while (link.sequence < range.last) {
       const until = Math.min(link.sequence + BATCH_SIZE, range.last);
       const entries = connection.read(() => listEntriesBetween(connection, link.sequence + 1, until));
-      const verdict = verifyChain(entries, null, link);
+      const verdict = verifyChain(entries, link);
       if (verdict.kind === 'broken') return { kind: 'broken', sequence: verdict.sequence };
       if (verdict.entries !== until) return { kind: 'broken', sequence: verdict.entries + 1 };
       file.add(entries.map((entry) => ({ entry })));
@@ -204,21 +205,22 @@ function deleteArchivedRows(connection: Connection, { runs, incidents }: Archive
   markArchived(connection, last);
   // Save the run counts across the deletion, because the metrics must keep counting archived runs.
   const counts = countRuns(connection);
-  const idsSql = 'SELECT value FROM json_each(?)';
   const [run, incident] = [JSON.stringify(runs), JSON.stringify(incidents)];
-  const cards = `SELECT id FROM card WHERE subject_sequence <= ? OR subject_run IN (${idsSql}) OR subject_incident IN (${idsSql})`;
+  const cards = `SELECT id FROM card WHERE subject_sequence <= ? OR subject_run IN ${LIST} OR subject_incident IN ${LIST}`;
   connection.run(`UPDATE card SET parent = NULL WHERE parent IN (${cards})`, last.sequence, run, incident);
   connection.run(`DELETE FROM card WHERE id IN (${cards})`, last.sequence, run, incident);
-  for (const table of ['action', 'approval', 'step'])
-    connection.run(`DELETE FROM ${table} WHERE run IN (${idsSql})`, run);
-  connection.run(`DELETE FROM run WHERE id IN (${idsSql})`, run);
-  connection.run(`DELETE FROM incident WHERE id IN (${idsSql})`, incident);
+  for (const table of ['action', 'approval', 'step']) connection.run(`DELETE FROM ${table} WHERE run IN ${LIST}`, run);
+  connection.run(`DELETE FROM run WHERE id IN ${LIST}`, run);
+  connection.run(`DELETE FROM incident WHERE id IN ${LIST}`, incident);
   connection.run('DELETE FROM timeline WHERE sequence <= ?', last.sequence);
   // Delete their rows in the `meta` table, whose keys contain the ID as a colon-separated segment.
-  connection.run(
-    `DELETE FROM meta WHERE EXISTS (SELECT 1 FROM json_each(?) WHERE instr(meta.key || ':', ':' || value || ':') > 0)`,
-    JSON.stringify([...runs, ...incidents]),
-  );
+  const ids = new Set<string>([...runs, ...incidents]);
+  const keys = connection
+    .select<{ readonly key: string }>('SELECT key FROM meta')
+    .all()
+    .map(({ key }) => key);
+  const archivedKeys = keys.filter((key) => key.split(':').some((segment, index) => index > 0 && ids.has(segment)));
+  connection.run(`DELETE FROM meta WHERE key IN ${LIST}`, JSON.stringify(archivedKeys));
   saveArchivedCounts(connection, counts);
 }
 

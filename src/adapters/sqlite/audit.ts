@@ -3,25 +3,19 @@
  * `timeline-head.json`. Works on an open store, or read-only on the data directory of a running process.
  */
 import { existsSync } from 'node:fs';
+import { setImmediate } from 'node:timers/promises';
 import type { Problem } from '../../domain/common/problem.ts';
 import { err, ok, type Result } from '../../domain/common/result.ts';
 import { GENESIS, verifyChain } from '../../domain/timeline/timeline-chain.ts';
 import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
-import type { TimelineQuery } from '../../ports/store.ts';
+import { StoreError, type TimelineQuery } from '../../ports/store.ts';
 import { STORAGE_ERRORS } from '../../messages/storage.ts';
 import { openReader, type Connection } from './connection.ts';
 import { getDataFiles, type DataFiles } from './data-files.ts';
-import { isSqliteError } from './driver.ts';
+import { isSqliteError, runPragmaInThread } from './driver.ts';
 import { checkHeadReadOnly, checkHeadFile, type HeadCheck } from './head-file.ts';
 import { toStorageProblem } from './sqlite-problem.ts';
-import {
-  readArchivedLink,
-  findDamage,
-  findHead,
-  listEntries,
-  streamEntriesForAudit,
-  type ChainHead,
-} from './timeline.ts';
+import { readArchivedLink, listEntries, streamEntriesForAudit, type ChainHead } from './timeline.ts';
 import { checkIntegrity } from './integrity.ts';
 
 type AuditVerdict =
@@ -53,6 +47,8 @@ export interface Audit {
   checkHead(): HeadCheck;
   /** Verifies every timeline entry. `expect` is a previously recorded hash that the chain must contain. */
   auditVerify(options?: { readonly expect?: string }): AuditVerdict;
+  /** Makes the same checks without stalling the event loop. Concurrent callers share one pass. */
+  auditVerifyInBackground(): Promise<AuditVerdict>;
 }
 
 export interface AuditReader extends Audit {
@@ -67,39 +63,72 @@ export interface AuditReader extends Audit {
 }
 
 export function createAudit(connection: Connection, files: DataFiles): Audit {
+  let pending: Promise<AuditVerdict> | null = null;
   return {
     checkHead: () => checkHeadFile(files),
     auditVerify: ({ expect } = {}) => connection.read(() => verifyTimeline(connection, expect ?? null)),
+    auditVerifyInBackground() {
+      pending ??= verifyInBackground(files).finally(() => (pending = null));
+      return pending;
+    },
   };
 }
 
-/**
- * Verifies the timeline's hash chain. If older entries were archived, so that the chain does not start at sequence 1,
- * it must contain the entry that records that archive.
- */
+/** Checks the timeline table and its indexes, on which filtered queries depend. */
+const CHECK_TIMELINE = "integrity_check('timeline')";
+const DAMAGED: AuditVerdict = { ok: false, sequence: 0, reason: 'damaged' };
+
 function verifyTimeline(connection: Connection, expected: string | null): AuditVerdict {
-  let after = GENESIS;
-  let read = 0;
-  let isPrefixAccountedFor = true;
-  function* streamAndCount(): Generator<TimelineEntry> {
-    for (const entry of streamEntriesForAudit(connection)) {
-      yield entry;
-      read += 1;
-      isPrefixAccountedFor ||= entry.says?.some((one) => one.code === 'archived' && one.hash === after.hash) === true;
-    }
-  }
+  const steps = verifyEntries(connection, expected);
+  let step = steps.next();
+  while (!step.done) step = steps.next();
+  if (!step.value.ok) return step.value;
+  return checkIntegrity(connection, CHECK_TIMELINE) === null ? step.value : DAMAGED;
+}
+
+/** It reads one snapshot on a connection of its own, so that the store can append and archive meanwhile. */
+async function verifyInBackground(files: DataFiles): Promise<AuditVerdict> {
+  const reader = openReader(files);
+  if (!reader.ok) throw new StoreError(reader.error);
   try {
-    after = readArchivedLink(connection);
-    read = after.sequence;
-    isPrefixAccountedFor = read === 0;
-    const verdict = verifyChain(streamAndCount(), expected, after);
-    if (verdict.kind === 'broken') return { ok: false, sequence: verdict.sequence, reason: verdict.reason };
+    reader.value.run('BEGIN');
+    const steps = verifyEntries(reader.value, null);
+    let step = steps.next();
+    for (; !step.done; step = steps.next()) await setImmediate();
+    if (!step.value.ok) return step.value;
+    return (await runPragmaInThread(files.database, CHECK_TIMELINE)) === 'ok' ? step.value : DAMAGED;
+  } finally {
+    reader.value.close();
+  }
+}
+
+const BATCH_SIZE = 200;
+
+/**
+ * Verifies the timeline's hash chain, and pauses after each batch of entries. If older entries were archived, so that
+ * the chain does not start at sequence 1, it must contain the entry that records that archive.
+ */
+function* verifyEntries(connection: Connection, expected: string | null): Generator<void, AuditVerdict> {
+  let head = GENESIS;
+  try {
+    const after = readArchivedLink(connection);
+    head = after;
+    let hasExpected = expected === null || expected === after.hash;
+    let isPrefixAccountedFor = after.sequence === 0;
+    for (const entry of streamEntriesForAudit(connection)) {
+      const verdict = verifyChain([entry], head);
+      if (verdict.kind === 'broken') return { ok: false, sequence: verdict.sequence, reason: verdict.reason };
+      head = { sequence: entry.sequence, hash: entry.hash };
+      hasExpected ||= entry.hash === expected;
+      isPrefixAccountedFor ||= entry.says?.some((one) => one.code === 'archived' && one.hash === after.hash) === true;
+      if (entry.sequence % BATCH_SIZE === 0) yield;
+    }
+    if (!hasExpected) return { ok: false, sequence: 0, reason: 'head' };
     if (!isPrefixAccountedFor) return { ok: false, sequence: after.sequence + 1, reason: 'gap' };
-    if (findDamage(connection) !== null) return { ok: false, sequence: 0, reason: 'damaged' };
-    return { ok: true, head: findHead(connection) };
+    return { ok: true, head: head === after ? null : head };
   } catch (error) {
     if (!isSqliteError(error)) throw error;
-    return { ok: false, sequence: read + 1, reason: 'unreadable' };
+    return { ok: false, sequence: head.sequence + 1, reason: 'unreadable' };
   }
 }
 

@@ -3,6 +3,7 @@
  * its binaries but segfaults on Node.js 20. Version 12 works there but crashes at random on Node.js 24. Both are
  * therefore listed in package.json under different names. No other module loads either of them.
  */
+import { once } from 'node:events';
 import { createRequire } from 'node:module';
 import { sep } from 'node:path';
 import type BetterSqlite from 'better-sqlite3';
@@ -41,6 +42,26 @@ let loaded: typeof BetterSqlite | null = null;
 export function openDatabase(path: string | Buffer, options: BetterSqlite.Options = {}): Database {
   loaded ??= loadDriver(createRequire(import.meta.url));
   return new loaded(path, options);
+}
+
+const PRAGMA_PROGRAM = `
+const { parentPort, workerData: { driver, path, pragma } } = require('node:worker_threads');
+const database = new (require(driver))(path, { readonly: true, fileMustExist: true });
+try {
+  parentPort.postMessage(database.pragma(pragma, { simple: true }));
+} catch (error) {
+  parentPort.postMessage(error.message);
+} finally {
+  database.close();
+}`;
+
+/** Returns the first value or the error message of a pragma that is too slow for the event loop, and cannot be split. */
+export async function runPragmaInThread(path: string, pragma: string): Promise<unknown> {
+  const { Worker } = await import('node:worker_threads');
+  const workerData = { driver: findDriver(createRequire(import.meta.url)), path, pragma };
+  const worker = new Worker(PRAGMA_PROGRAM, { eval: true, execArgv: [], workerData });
+  const [value]: readonly unknown[] = await once(worker, 'message');
+  return value;
 }
 
 export function isSqliteError(error: unknown): error is InstanceType<BetterSqlite.SqliteError> {

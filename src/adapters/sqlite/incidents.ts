@@ -19,6 +19,7 @@ import type { Platform } from '../../domain/common/person.ts';
 import type {
   Card,
   IncidentChangeResult,
+  IncidentQuery,
   NewCard,
   OpenIncidentResult,
   OpenIncidentRequest,
@@ -27,6 +28,7 @@ import type {
 import { addEntryText } from '../../messages/entries.ts';
 import { bumpIncidentCards, insertCard, listCardsBySubject } from './cards.ts';
 import type { Connection } from './connection.ts';
+import { buildFilter, LIST } from './filter.ts';
 import { insertEntries, listEntries } from './timeline.ts';
 import { parseJson } from '../../domain/common/json.ts';
 
@@ -70,17 +72,24 @@ export function findOpenIncidentRow(connection: Connection, cluster: ClusterName
   return selectIncidents(connection, `WHERE cluster = ? AND state <> 'resolved'`, cluster)[0] ?? null;
 }
 
-export function listIncidentRows(
-  connection: Connection,
-  { cluster, states, limit }: Parameters<Store['listIncidents']>[0],
-): readonly Incident[] {
-  const where = [
-    ...(cluster === undefined ? [] : ['cluster = ?']),
-    ...(states === undefined ? [] : [`state IN (${states.map(() => '?').join(',')})`]),
-  ];
-  const filter = where.length === 0 ? '' : `WHERE ${where.join(' AND ')}`;
-  const values = [...(cluster === undefined ? [] : [cluster]), ...(states ?? []), limit ?? -1];
-  return selectIncidents(connection, `${filter} ORDER BY opened_at DESC, ordinal DESC LIMIT ?`, ...values);
+export function listIncidentRows(connection: Connection, query: IncidentQuery): readonly Incident[] {
+  const { where, values } = buildFilter([
+    ['cluster = ?', query.cluster],
+    [`cluster IN ${LIST}`, query.clusters],
+    [`state IN ${LIST}`, query.states],
+    ['severity = ?', query.severity],
+    ['resolved_at >= ?', query.resolvedFrom],
+  ]);
+  const tail = `${where} ORDER BY opened_at DESC, ordinal DESC LIMIT ?`;
+  return selectIncidents(connection, tail, ...values, query.limit ?? -1);
+}
+
+export function listIncidentIds(connection: Connection, clusters: readonly ClusterName[]): readonly IncidentId[] {
+  const sql = `SELECT id FROM incident WHERE cluster IN ${LIST} ORDER BY opened_at DESC, ordinal DESC`;
+  return connection
+    .select<Pick<IncidentRow, 'id'>>(sql)
+    .all(JSON.stringify(clusters))
+    .map(({ id }) => id);
 }
 
 export function openOrJoinIncident(connection: Connection, request: OpenIncidentRequest): OpenIncidentResult {
@@ -213,7 +222,7 @@ function toEventColumns(event: Attribution | null): readonly [number | null, str
 function selectIncidents(
   connection: Connection,
   tail: string,
-  ...values: readonly (string | number)[]
+  ...values: readonly (string | number | null)[]
 ): readonly Incident[] {
   const rows = connection.select<IncidentRow>(`SELECT * FROM incident ${tail}`).all(...values);
   return rows.map((row) => toIncident(connection, row));
@@ -221,7 +230,7 @@ function selectIncidents(
 
 function toIncident(connection: Connection, row: IncidentRow): Incident {
   const runs = connection.select<{ id: RunId }>('SELECT id FROM run WHERE incident = ? ORDER BY ordinal').all(row.id);
-  const writeUp = WRITE_UP.safeParse(parseJson(row.write_up ?? null)).data;
+  const writeUp = row.write_up == null ? undefined : WRITE_UP.safeParse(parseJson(row.write_up)).data;
   return {
     id: row.id,
     cluster: row.cluster,

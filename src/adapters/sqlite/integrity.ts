@@ -4,10 +4,10 @@ import type { Connection } from './connection.ts';
 import { isSqliteError } from './driver.ts';
 import { requireRunRow } from './run-rows.ts';
 
-/** Returns the first problem that SQLite finds in any page, row or index, or null. */
-export function checkIntegrity(connection: Connection): string | null {
+/** Returns the first problem that SQLite finds in any page, row or index that the pragma covers, or null. */
+export function checkIntegrity(connection: Connection, pragma = 'integrity_check(1)'): string | null {
   try {
-    const verdict = connection.select<{ integrity_check: string }>('PRAGMA integrity_check(1)').get()?.integrity_check;
+    const verdict = connection.select<{ integrity_check: string }>(`PRAGMA ${pragma}`).get()?.integrity_check;
     return verdict === 'ok' ? null : String(verdict);
   } catch (error) {
     if (!isSqliteError(error)) throw error;

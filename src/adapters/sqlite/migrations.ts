@@ -4,8 +4,7 @@
  * A migration that SQL cannot express is a function. It imports none of the domain's tables, because those change, and it
  * does not fail for a damaged value.
  *
- * The timeline has few indexes on purpose: each index adds a page write to every durable append, and a cluster's
- * entries are read newest first anyway.
+ * Each index of the timeline adds a page write to every durable append, so add one only for a query that needs it.
  */
 import type { Database } from './driver.ts';
 import { convertMutes } from './format-13/mutes.ts';
@@ -306,12 +305,28 @@ INSERT INTO meta (key, value)
 `;
 
 /**
- * Adds an index for a cluster's last run and the text of reports, and converts what earlier releases have stored in other
+ * A run's row has its plan before most other columns, so reading one of those means reading past the plan.
+ * `run_by_cluster` and `run_by_state` have all that lists and counts need.
+ */
+const ADD_HISTORY_INDEXES = `
+CREATE INDEX timeline_by_cluster ON timeline (cluster);
+CREATE INDEX timeline_by_kind ON timeline (cluster, kind);
+CREATE INDEX timeline_by_time ON timeline (happened_at);
+DROP INDEX run_by_cluster;
+CREATE INDEX run_by_cluster ON run (cluster, created_at, ordinal, id, strategy, state, incident, expires_at, ended_at);
+CREATE INDEX run_by_start ON run (cluster, started_at, ordinal);
+CREATE INDEX run_by_state ON run (state, cluster, created_at, ordinal, strategy);
+CREATE INDEX incident_by_state ON incident (state, cluster, opened_at);
+CREATE INDEX incident_by_end ON incident (cluster, resolved_at);
+`;
+
+/**
+ * Adds the indexes for a long history and the text of reports, and converts what earlier releases have stored in other
  * forms. It also locks out Lockstep 0.7.0, which does not know the findings about an instance's disk, or why a reboot was
  * held back.
  */
 function migrateToVersion13(database: Database): void {
-  database.exec('CREATE INDEX run_by_start ON run (cluster, started_at, ordinal)');
+  database.exec(ADD_HISTORY_INDEXES);
   database.exec(ADD_REPORTS);
   convertRunTexts(database);
   convertMutes(database);

@@ -2,11 +2,11 @@
  * Opens a data directory for reading, without its lock, whether or not a Lockstep process is using it. The database is
  * never written or migrated, and write access to the directory is not required.
  */
-import { existsSync, readFileSync, statSync } from 'node:fs';
+import { accessSync, constants, existsSync, readFileSync, statSync } from 'node:fs';
 import type { Problem } from '../../domain/common/problem.ts';
 import { err, ok, type Result } from '../../domain/common/result.ts';
 import { isExpired } from '../../domain/policy/policy.ts';
-import type { Run } from '../../domain/run/run.ts';
+import type { RunSummary } from '../../domain/run/run.ts';
 import { STORAGE_ERRORS } from '../../messages/storage.ts';
 import type { Store } from '../../ports/store.ts';
 import type { Clock } from '../../ports/system.ts';
@@ -17,7 +17,7 @@ import { toStorageProblem } from './sqlite-problem.ts';
 import { createStoreMethods } from './store-methods.ts';
 
 /** Size above which the owner of a closed database reads it in place, because a copy would take too long. */
-const MAX_COPY_BYTES = 64 * 1024 ** 2;
+const MAX_COPY_BYTES = 4 * 1024 ** 2;
 
 /** Every method of the store that writes is rejected, except `expireRuns`, which does nothing. */
 export function openReadOnlyStore(dataDir: string, clock: Pick<Clock, 'nowMs'>): Result<Store, Problem> {
@@ -47,16 +47,26 @@ export function openReadOnlyStore(dataDir: string, clock: Pick<Clock, 'nowMs'>):
  * of another user would lock the service out (https://www.sqlite.org/wal.html#read_only_databases). A closed database
  * is complete without these files, so it is read into memory instead.
  */
-function openWithoutWriting({ database }: DataFiles): Database {
+function openWithoutWriting({ database, directory }: DataFiles): Database {
   const isInUse = (): boolean => existsSync(`${database}-wal`);
   const openInPlace = (): Database => openDatabase(database, { readonly: true, fileMustExist: true, timeout: 5000 });
   const before = statSync(database);
-  if (isInUse() || (before.size > MAX_COPY_BYTES && [0, before.uid].includes(process.getuid?.() ?? -1))) {
+  if (isInUse() || (before.size > MAX_COPY_BYTES && mayCreateFiles(directory, before.uid))) {
     return openInPlace();
   }
   const image = readFileSync(database);
   // A process that opened the database in the meantime may have changed it in the middle of the read.
   return isInUse() || statSync(database).mtimeMs !== before.mtimeMs ? openInPlace() : openImage(image);
+}
+
+/** SQLite gives the files that root creates to the `owner` of the database. */
+function mayCreateFiles(directory: string, owner: number): boolean {
+  try {
+    accessSync(directory, constants.W_OK);
+    return [0, owner].includes(process.getuid?.() ?? -1);
+  } catch {
+    return false;
+  }
 }
 
 /**
@@ -79,7 +89,7 @@ function migrateCopy(original: Database): Database {
 function assembleStore(connection: Connection, clock: Pick<Clock, 'nowMs'>): Store {
   const store = createStoreMethods(connection);
   // Only a process that holds the lock can record an expiry. Until it does, the run must not appear to await approval.
-  const withExpiry = (run: Run): Run =>
+  const withExpiry = <Shown extends RunSummary>(run: Shown): Shown =>
     isExpired(run, clock.nowMs()) ? { ...run, state: 'expired', endedAt: run.expiresAt } : run;
   return {
     ...store,
@@ -93,6 +103,7 @@ function assembleStore(connection: Connection, clock: Pick<Clock, 'nowMs'>): Sto
       const runs = (await store.listRuns(query)).map(withExpiry);
       return runs.filter(({ state }) => query.states?.includes(state) ?? true);
     },
+    listRunSummaries: async (query) => (await store.listRunSummaries(query)).map(withExpiry),
     close() {
       connection.close();
       return Promise.resolve();

@@ -6,10 +6,10 @@ import type { RunType } from '../../domain/common/operation-names.ts';
 import type { ClusterName, IncidentId, MemberName, RunId } from '../../domain/common/ids.ts';
 import type { RunEvent } from '../../domain/timeline/event-payloads.ts';
 import type { StepNote } from '../../domain/timeline/run-details.ts';
-import type { Plan } from '../../domain/plan/plan.ts';
 import type { CompiledStep } from '../../domain/plan/step.ts';
 import type { ApprovalRecord, Run, RunState, StepRecord, StepState } from '../../domain/run/run.ts';
 import type { Connection } from './connection.ts';
+import { parsePlan, serializePlan } from './plan-text.ts';
 
 interface RunRow {
   readonly id: RunId;
@@ -70,7 +70,7 @@ export function requireRunRow(connection: Connection, id: RunId): Run {
 export function selectRuns(
   connection: Connection,
   tail: string,
-  ...values: readonly (string | number)[]
+  ...values: readonly (string | number | null)[]
 ): readonly Run[] {
   return connection
     .select<RunRow>(`SELECT * FROM run ${tail}`)
@@ -87,7 +87,7 @@ export function insertRun(connection: Connection, run: Run): void {
     run.cluster,
     run.strategy,
     run.state,
-    JSON.stringify(run.plan),
+    serializePlan(run.plan),
     JSON.stringify(run.compiled),
     run.digest,
     run.requestedBy,
@@ -148,7 +148,7 @@ function toRun(connection: Connection, row: RunRow): Run {
     cluster: row.cluster,
     strategy: row.strategy,
     state: row.state,
-    plan: fromJson<Plan>(row.plan),
+    plan: parsePlan(row.plan),
     compiled: fromJson<readonly CompiledStep[]>(row.compiled),
     digest: row.digest,
     requestedBy: row.requested_by,

@@ -7,13 +7,22 @@ import type { ClusterName, MemberName, RunId } from '../../domain/common/ids.ts'
 import { err, ok, type Result } from '../../domain/common/result.ts';
 import { buildExpiryEntry } from '../../domain/run/expiry.ts';
 import { transitionRun } from '../../domain/run/run-machine.ts';
-import { findBlockingRun, isDeferred, isEnded, OPEN_STATES, type Run, type RunState } from '../../domain/run/run.ts';
+import {
+  findBlockingRun,
+  isDeferred,
+  isEnded,
+  OPEN_STATES,
+  type Run,
+  type RunState,
+  type RunSummary,
+} from '../../domain/run/run.ts';
 import type { RunEvent } from '../../domain/timeline/event-payloads.ts';
 import { META_KEYS } from '../../ports/meta-keys.ts';
 import type { ActionRecord, DraftRun, StateChange, Store, RolledBackRun } from '../../ports/store.ts';
 import { addEntryText } from '../../messages/entries.ts';
 import { bumpIncidentCards, bumpRunCards, insertCard } from './cards.ts';
 import type { Connection } from './connection.ts';
+import { buildFilter, LIST } from './filter.ts';
 import { storeIncidentChange, openOrJoinIncident, threadUnderIncident } from './incidents.ts';
 import { writeMeta } from './meta.ts';
 import { findRunRow, insertRun, toNullableJson, requireRunRow, selectRuns } from './run-rows.ts';
@@ -32,20 +41,23 @@ export function findActiveRunRow(connection: Connection, cluster: ClusterName): 
 }
 
 export function listRuns(connection: Connection, query: Parameters<Store['listRuns']>[0]): readonly Run[] {
-  const where: string[] = [];
-  const values: (string | number)[] = [];
-  if (query.cluster !== undefined) {
-    where.push('cluster = ?');
-    values.push(query.cluster);
-  }
-  if (query.states !== undefined) {
-    where.push(`state IN (${query.states.map(() => '?').join(',')})`);
-    values.push(...query.states);
-  }
-  if (query.order === 'start') where.push('started_at IS NOT NULL');
-  const filter = where.length === 0 ? '' : `WHERE ${where.join(' AND ')}`;
-  const tail = `${filter} ORDER BY ${query.order === 'start' ? 'started_at' : 'created_at'} DESC, ordinal DESC LIMIT ?`;
+  const { where, values } = buildFilter([
+    ['cluster = ?', query.cluster],
+    [`state IN ${LIST}`, query.states],
+    ['started_at IS NOT NULL', query.order],
+  ]);
+  const tail = `${where} ORDER BY ${query.order === 'start' ? 'started_at' : 'created_at'} DESC, ordinal DESC LIMIT ?`;
   return selectRuns(connection, tail, ...values, query.limit ?? -1);
+}
+
+export function listRunSummaries(
+  connection: Connection,
+  { clusters, limit }: Parameters<Store['listRunSummaries']>[0],
+): readonly RunSummary[] {
+  const sql = `SELECT id, cluster, strategy, state, incident, created_at AS createdAt,
+      expires_at AS expiresAt, ended_at AS endedAt
+    FROM run WHERE cluster IN ${LIST} ORDER BY created_at DESC, ordinal DESC LIMIT ?`;
+  return connection.select<RunSummary>(sql).all(JSON.stringify(clusters), limit ?? -1);
 }
 
 export interface RunCount {

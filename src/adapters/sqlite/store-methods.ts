@@ -23,6 +23,7 @@ import {
   storeIncidentChange,
   findIncidentRow,
   findOpenIncidentRow,
+  listIncidentIds,
   listIncidentRows,
   openOrJoinIncident,
 } from './incidents.ts';
@@ -35,6 +36,7 @@ import {
   findActionRow,
   findActiveRunRow,
   listRuns,
+  listRunSummaries,
   markAbortRequested,
 } from './runs.ts';
 import { writeStepIntent, writeStepOutcome } from './step-rows.ts';
@@ -62,6 +64,7 @@ export function createStoreMethods(connection: Connection, headFile?: HeadFile):
     draftRun: (input) => commitWithHead(() => insertDraftRun(connection, input)),
     findRun: (id) => read(() => findRunRow(connection, id)),
     listRuns: (query) => read(() => listRuns(connection, query)),
+    listRunSummaries: (query) => read(() => listRunSummaries(connection, query)),
     findActiveRun: (cluster) => read(() => findActiveRunRow(connection, cluster)),
     decide: (input) => commitWithHead(() => decideRun(connection, input)),
     expireRuns: (now) => commitWithHead(() => expireDueRuns(connection, now)),
@@ -76,6 +79,7 @@ export function createStoreMethods(connection: Connection, headFile?: HeadFile):
     findIncident: (id) => read(() => findIncidentRow(connection, id)),
     findOpenIncident: (cluster) => read(() => findOpenIncidentRow(connection, cluster)),
     listIncidents: (query) => read(() => listIncidentRows(connection, query)),
+    listIncidentIds: (clusters) => read(() => listIncidentIds(connection, clusters)),
 
     appendTimeline: (entries, recordedAt, meta = []) =>
       commitWithHead(

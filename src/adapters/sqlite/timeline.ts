@@ -19,6 +19,7 @@ import { META_KEYS } from '../../ports/meta-keys.ts';
 import type { TimelineQuery } from '../../ports/store.ts';
 import { insertThreadReplies } from './cards.ts';
 import type { Connection } from './connection.ts';
+import { buildFilter, type Filter, LIST } from './filter.ts';
 import { writeMeta } from './meta.ts';
 
 interface TimelineRow {
@@ -199,15 +200,19 @@ export function findHash(connection: Connection, sequence: number): string | nul
 
 /** Lists matching entries, oldest first. With a limit, only the newest entries are returned. */
 export function listEntries(connection: Connection, query: TimelineQuery): readonly TimelineEntry[] {
-  const { where, values } = buildFilter(connection, query);
-  const sql = `SELECT * FROM timeline ${where} ORDER BY sequence DESC LIMIT ?`;
-  const rows = connection.select<TimelineRow>(sql).all(...values, query.limit ?? -1);
-  return rows.map(toEntry).reverse();
+  const { where, values } = buildEntryFilter(query);
+  // The entries of several clusters must be sorted. That is done on the index, before any row is read.
+  const newest = `SELECT sequence FROM ${getSource(query)} ${where} ORDER BY sequence DESC LIMIT ?`;
+  const sql = `SELECT * FROM timeline WHERE sequence IN (${newest}) ORDER BY sequence`;
+  return connection
+    .select<TimelineRow>(sql)
+    .all(...values, query.limit ?? -1)
+    .map(toEntry);
 }
 
 export function countEntries(connection: Connection, query: Omit<TimelineQuery, 'limit'>): number {
-  const { where, values } = buildFilter(connection, query);
-  const sql = `SELECT COUNT(*) AS entries FROM timeline ${where}`;
+  const { where, values } = buildEntryFilter(query);
+  const sql = `SELECT COUNT(*) AS entries FROM ${getSource(query)} ${where}`;
   return connection.select<{ readonly entries: number }>(sql).get(...values)?.entries ?? 0;
 }
 
@@ -215,44 +220,39 @@ function encodeMemberName(name: string): string {
   return name.replace(/[%,]/g, encodeURIComponent);
 }
 
-interface Filter {
-  readonly where: string;
-  readonly values: readonly (string | number | null)[];
+/** `IN` never matches null, so a list of clusters is joined. */
+function getSource({ clusters }: TimelineQuery): string {
+  return clusters === undefined ? 'timeline' : 'json_each AS wanted CROSS JOIN timeline';
 }
 
-function buildFilter(connection: Connection, query: TimelineQuery): Filter {
-  const { cluster, run, incident, kind, member, from, after, until } = query;
-  const leadUpSequences = incident === undefined ? [] : listLeadUpSequences(connection, incident);
-  const parts: readonly (readonly [string, ...Filter['values']])[] = [
-    ...(cluster === undefined ? [] : [['cluster IS ?', cluster] as const]),
-    ...(run === undefined ? [] : [['run = ?', run] as const]),
-    ...(incident === undefined
-      ? []
-      : [
-          [
-            `(incident = ? OR sequence IN (${leadUpSequences.map(() => '?').join(',')}))`,
-            incident,
-            ...leadUpSequences,
-          ] as const,
-        ]),
-    ...(kind === undefined ? [] : [['kind = ?', kind] as const]),
-    ...(member === undefined
-      ? []
-      : [[`(member = ? OR instr(',' || members || ',', ?) > 0)`, member, `,${encodeMemberName(member)},`] as const]),
-    ...(from === undefined ? [] : [['happened_at >= ?', from] as const]),
-    ...(after === undefined ? [] : [['sequence > ?', after] as const]),
-    ...(until === undefined ? [] : [['sequence <= ?', until] as const]),
-  ];
-  return {
-    where: parts.length === 0 ? '' : `WHERE ${parts.map(([clause]) => clause).join(' AND ')}`,
-    values: parts.flatMap(([, ...values]) => values),
-  };
-}
+/** An incident's own entries, and those that led up to it. */
+const INCIDENT_ENTRIES = `SELECT sequence FROM timeline WHERE incident = ?
+  UNION ALL SELECT value FROM timeline, json_each('[' || includes || ']')
+    WHERE incident = ? AND json_valid('[' || includes || ']')`;
 
-function listLeadUpSequences(connection: Connection, incident: IncidentId): readonly number[] {
-  const sql = 'SELECT includes FROM timeline WHERE incident = ? AND includes IS NOT NULL';
-  const rows = connection.select<{ readonly includes: string }>(sql).all(incident);
-  return rows.flatMap(({ includes }) => parseNumberList(includes)).filter(Number.isSafeInteger);
+/**
+ * The first entry of a period. It bounds the search in whichever index serves the other conditions. The plus sign keeps
+ * SQLite from looking for it in the table, from the oldest entry on.
+ */
+const FIRST_OF_PERIOD = 'SELECT MIN(+sequence) FROM timeline WHERE happened_at >= ?';
+
+/** A name as `encodeMemberName` stores it. */
+const ENCODED_MEMBER = `replace(replace(?, '%', '%25'), ',', '%2C')`;
+
+function buildEntryFilter(query: TimelineQuery): Filter {
+  return buildFilter([
+    ['cluster IS ?', query.cluster],
+    ['wanted.json = ? AND cluster IS wanted.value', query.clusters],
+    ['run = ?', query.run],
+    [`sequence IN (${INCIDENT_ENTRIES})`, query.incident],
+    [`sequence IN ${LIST}`, query.sequences],
+    ['kind = ?', query.kind],
+    [`(member = ? OR instr(',' || members || ',', ',' || ${ENCODED_MEMBER} || ',') > 0)`, query.member],
+    [`+happened_at >= ? AND sequence >= (${FIRST_OF_PERIOD})`, query.from],
+    ['+happened_at < ?', query.before],
+    ['sequence > ?', query.after],
+    ['sequence <= ?', query.until],
+  ]);
 }
 
 /**
@@ -275,15 +275,6 @@ function matchesStoredBytes(connection: Connection, row: TimelineRow): boolean {
     const stored = connection.select<{ readonly bytes: Buffer }>(sql).get(row.sequence);
     return stored?.bytes.equals(Buffer.from(String(value))) === true;
   });
-}
-
-/**
- * Returns the first problem that SQLite finds in the timeline table or its indexes, or null. Filtered queries depend on
- * the indexes.
- */
-export function findDamage(connection: Connection): string | null {
-  const row = connection.select<{ readonly integrity_check: string }>("PRAGMA integrity_check('timeline')").get();
-  return row === undefined || row.integrity_check === 'ok' ? null : row.integrity_check;
 }
 
 function toEntry(row: TimelineRow): TimelineEntry {

@@ -30,7 +30,7 @@ export function includesCluster(place: Place, cluster: string): boolean {
   return place.kind === 'unbound' || place.clusters.includes(cluster);
 }
 
-export function includesRun(place: Place, { id, cluster }: Run): boolean {
+export function includesRun(place: Place, { id, cluster }: Pick<Run, 'id' | 'cluster'>): boolean {
   return place.onlyRuns?.includes(id) ?? includesCluster(place, cluster);
 }
 

@@ -16,7 +16,7 @@ import { abort, resume } from '../run/control.ts';
 import { approve, reject } from '../run/decide.ts';
 import { requireCluster } from '../context/cluster-lookup.ts';
 import { findIncidentButton, type IncidentButton } from '../incident/incident-actions.ts';
-import { listVisibleIncidents } from '../incident/choose-incident.ts';
+import { listCurrentIncidents, listVisibleIncidents } from '../incident/choose-incident.ts';
 import { changeIncident } from '../incident/incidents.ts';
 import { recoverAgain } from '../run/recover.ts';
 import { upgradeAgain } from '../upgrade/upgrade-command.ts';
@@ -63,11 +63,13 @@ async function findRunButton(ctx: CommandContext, token: string): Promise<RunBut
 
 /** Handles a token that belongs to no run. If no incident shows its button either, the user is told so. */
 async function handleIncidentButton(ctx: CommandContext, token: string, text: string | null): Promise<void> {
-  for (const incident of await listVisibleIncidents(ctx)) {
-    const button = findIncidentButton(ctx.deps.tokenKey, incident, token);
-    if (button === undefined) continue;
-    const limited = limitReplies(ctx, [requireCluster(ctx.deps, incident.cluster)]);
-    return dispatchIncidentButton(limited, incident, button, text);
+  for (const loadIncidents of [listCurrentIncidents, listVisibleIncidents]) {
+    for (const incident of await loadIncidents(ctx)) {
+      const button = findIncidentButton(ctx.deps.tokenKey, incident, token);
+      if (button === undefined) continue;
+      const limited = limitReplies(ctx, [requireCluster(ctx.deps, incident.cluster)]);
+      return dispatchIncidentButton(limited, incident, button, text);
+    }
   }
   await replyWithProblem(ctx, { code: 'bad-argument', text: formatInvalidButton(), next: unprefixedCommand('runs') });
 }

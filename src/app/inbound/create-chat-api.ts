@@ -14,6 +14,7 @@ import { buildCommandActions, type CommandButton } from '../button-tokens/comman
 import { visibleClusters } from '../context/role-checks.ts';
 import type { AppDeps } from '../context/deps.ts';
 import type { HandleInbound } from './inbound.ts';
+import { UNRESOLVED_STATES } from '../../domain/incident/incident.ts';
 import { listVisibleIncidents } from '../incident/choose-incident.ts';
 import { findCommand, type Command, type ParamType } from '../parser/command-definition.ts';
 import type { Choice, SuggestRequest, ChatApi } from './chat-api.ts';
@@ -159,7 +160,7 @@ async function renderHome(deps: ChatApiDeps, person: Person): Promise<Message> {
   const clusters = visibleClusters(person, deps.clusters);
   const visible = new Set(clusters.map(({ name }) => name));
   const [incidents, runs, states] = await Promise.all([
-    listVisibleIncidents({ deps, person }),
+    listVisibleIncidents({ deps, person }, { states: UNRESOLVED_STATES }),
     deps.store.listRuns({ states: ['awaiting-approval', 'running', 'paused'] }),
     Promise.all(
       clusters.map(async ({ name, description }) => {
@@ -176,7 +177,7 @@ async function renderHome(deps: ChatApiDeps, person: Person): Promise<Message> {
   return homeMessage({
     now,
     clusters: states,
-    incidents: incidents.filter(({ state }) => state !== 'resolved'),
+    incidents,
     runs: shown,
     actions: buildCommandActions(deps.tokenKey, buildHomeButtons(shown, clusters)),
   });

@@ -3,11 +3,18 @@
  * it is the incident of the current thread, that of the channel's cluster, or the only one of the command's place
  * in a matching state. Incidents of clusters that the user may not view are treated as nonexistent.
  */
-import { type Incident, type IncidentState, isResolvedAutomatically } from '../../domain/incident/incident.ts';
+import { type ClusterName, INCIDENT_ID_PATTERN, requireIncidentId } from '../../domain/common/ids.ts';
+import {
+  type Incident,
+  type IncidentState,
+  isResolvedAutomatically,
+  UNRESOLVED_STATES,
+} from '../../domain/incident/incident.ts';
 import type { Person } from '../../domain/common/person.ts';
 import { err, ok, type Result } from '../../domain/common/result.ts';
 import { didYouMean } from '../../messages/answers/parse-errors.ts';
 import type { RenderedMessage } from '../../ports/chat.ts';
+import type { IncidentQuery } from '../../ports/store.ts';
 import {
   formatAmbiguousIncident,
   formatAmbiguousIncidentPrefix,
@@ -56,20 +63,49 @@ export interface IncidentSelector {
   readonly freeText?: string | null;
 }
 
-export async function listVisibleIncidents(ctx: {
+interface Viewer {
   readonly deps: Pick<AppDeps, 'store' | 'clusters'>;
   readonly person: Person;
-}): Promise<readonly Incident[]> {
-  const visible = new Set(visibleClusters(ctx.person, ctx.deps.clusters).map(({ name }) => name));
-  return (await ctx.deps.store.listIncidents({})).filter(({ cluster }) => visible.has(cluster));
+}
+
+function listClusterNames({ deps, person }: Viewer): readonly ClusterName[] {
+  return visibleClusters(person, deps.clusters).map(({ name }) => name);
+}
+
+/** Newest first. */
+export function listVisibleIncidents(viewer: Viewer, query: IncidentQuery = {}): Promise<readonly Incident[]> {
+  return viewer.deps.store.listIncidents({ ...query, clusters: listClusterNames(viewer) });
+}
+
+export async function findVisibleIncident(viewer: Viewer, id: string | null): Promise<Incident | null> {
+  const isId = id !== null && INCIDENT_ID_PATTERN.test(id);
+  const incident = isId ? await viewer.deps.store.findIncident(requireIncidentId(id)) : null;
+  return incident !== null && listClusterNames(viewer).includes(incident.cluster) ? incident : null;
+}
+
+/**
+ * Lists the incidents that a command without an ID can mean, newest first: the unresolved ones, each cluster's newest
+ * resolved one, and that of the command's place.
+ */
+export async function listCurrentIncidents(ctx: CommandContext): Promise<readonly Incident[]> {
+  const resolved = await Promise.all(
+    listClusterNames(ctx).map((cluster) => ctx.deps.store.listIncidents({ cluster, states: ['resolved'], limit: 1 })),
+  );
+  const current = [...(await listVisibleIncidents(ctx, { states: UNRESOLVED_STATES })), ...resolved.flat()];
+  const own = await findVisibleIncident(ctx, ctx.place.incident);
+  const isListed = own === null || current.some(({ id }) => id === own.id);
+  return (isListed ? current : [...current, own]).toSorted((a, b) => b.opened.at - a.opened.at);
 }
 
 export async function chooseIncident(
   ctx: CommandContext,
   selector: IncidentSelector,
 ): Promise<Result<Incident, RenderedMessage>> {
-  const all = await listVisibleIncidents(ctx);
-  if (selector.id !== null) return findByPrefix(all, selector.id, selector.command);
+  if (selector.id !== null) {
+    const exact = await findVisibleIncident(ctx, selector.id);
+    return exact === null ? findByPrefix(await listVisibleIncidents(ctx), selector.id, selector.command) : ok(exact);
+  }
+  const all = await listCurrentIncidents(ctx);
   return chooseAmong(ctx, selector.cluster === null ? await withoutFollowers(ctx, all) : all, selector);
 }
 
@@ -109,20 +145,22 @@ export async function chooseIncidentWithText(
     const isImplied = selector.id === null && selector.cluster === null;
     return chosen.ok ? ok({ incident: chosen.value, freeText, isImplied }) : chosen;
   }
-  const all = await listVisibleIncidents(ctx);
-  const first = parseLeadingId('incident', freeText, listIds(all));
-  const named = first?.kind === 'id' ? all.find(({ id }) => id === first.id) : undefined;
-  if (first?.kind === 'id' && named !== undefined) return ok({ incident: named, freeText: first.rest });
+  const ids = await ctx.deps.store.listIncidentIds(listClusterNames(ctx));
+  const first = parseLeadingId('incident', freeText, ids);
+  const named = first?.kind === 'id' ? await findVisibleIncident(ctx, first.id) : null;
+  if (first?.kind === 'id' && named !== null) return ok({ incident: named, freeText: first.rest });
   if (first?.kind === 'unknown') return err(unknownIncidentError(first.typed, first.near, selector.command));
-  const implied = chooseAmong(ctx, await withoutFollowers(ctx, all), selector);
+  const current = await listCurrentIncidents(ctx);
+  const implied = chooseAmong(ctx, await withoutFollowers(ctx, current), selector);
   const isNote = selector.command === 'incident note';
   const other = isNote
     ? undefined
-    : findIdsInText('incident', freeText, listIds(all)).find((id) => !implied.ok || id !== implied.value.id);
-  if (other !== undefined) return err(mentionedIncidentError(all, other, selector));
+    : findIdsInText('incident', freeText, ids).find((id) => !implied.ok || id !== implied.value.id);
+  if (other !== undefined) return err(mentionedIncidentError(ids, other, selector));
   const scope = parseScope(ctx, freeText, isNote);
   if (scope === null) return implied.ok ? acceptUnlessMistyped(ctx, selector, implied.value, freeText) : implied;
-  const scoped = chooseAmong(ctx, all.filter(scope.includes), { ...selector, of: scope.name });
+  const candidates = scope.isRun ? await listVisibleIncidents(ctx) : current;
+  const scoped = chooseAmong(ctx, candidates.filter(scope.includes), { ...selector, of: scope.name });
   if (selector.command === 'incident lead' || scope.rest === null) return withText(scoped, scope.rest);
   const quoted = /^["“](.+)["”]$/s.exec(scope.rest)?.[1];
   if (quoted !== undefined || (selector.command === 'incident title' && scope.isLabel))
@@ -175,6 +213,7 @@ interface IncidentScope {
    * slow`).
    */
   readonly isLabel: boolean;
+  readonly isRun: boolean;
   readonly includes: (incident: Incident) => boolean;
   /** The free text after the leading cluster or run name, or null if there is none. */
   readonly rest: string | null;
@@ -197,6 +236,7 @@ function parseScope(ctx: CommandContext, text: string, isNote: boolean): Inciden
   return {
     name,
     isLabel: run !== null || /[:,\uff1a]/.test(first) || isLoneDash(second),
+    isRun: run !== null,
     includes: (incident) => (run === null ? incident.cluster === name : incident.runs.some((id) => id === name)),
     rest: getTextAfterName(freeText, consumed),
   };
@@ -236,12 +276,8 @@ function listJustResolved(incidents: readonly Incident[], now: number): readonly
 }
 
 /** Builds the error for text that mentions an incident ID somewhere other than at its start. */
-function mentionedIncidentError(
-  all: readonly Incident[],
-  other: string,
-  { command }: IncidentSelector,
-): RenderedMessage {
-  if (!listIds(all).includes(other)) return unknownIncidentError(other, suggest(other, listIds(all)), command);
+function mentionedIncidentError(ids: readonly string[], other: string, { command }: IncidentSelector): RenderedMessage {
+  if (!ids.includes(other)) return unknownIncidentError(other, suggest(other, ids), command);
   return renderRefusal(formatWhichIncidentTitle(), {
     cluster: null,
     reasons: [{ code: 'ambiguous-incident', text: formatIncidentMentionedInText(other) }],

@@ -393,11 +393,8 @@ export async function listIncidents(
   severity: IncidentSeverity | null = null,
 ): Promise<void> {
   const visible = selectClusters(ctx, cluster);
-  const names = new Set(visible.map(({ name }) => name));
-  const all = await ctx.deps.store.listIncidents({});
-  const shown = all
-    .filter((each) => names.has(each.cluster) && (severity === null || each.severity === severity))
-    .slice(0, MAX_LISTED);
+  const clusters = visible.map(({ name }) => name);
+  const shown = await ctx.deps.store.listIncidents({ clusters, ...(severity && { severity }), limit: MAX_LISTED });
   await ctx.post({ message: incidentsMessage(shown, visible[0]?.name ?? null, severity), data: incidentsData(shown) });
 }
 

@@ -13,6 +13,7 @@ import type { Run } from '../../domain/run/run.ts';
 import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
 import { findInterruptions } from '../../engine/execution/stored-interruptions.ts';
 import type { FileAttachment } from '../../ports/chat.ts';
+import type { TimelineQuery } from '../../ports/store.ts';
 import { buildReportFileName, REPORT_FORMAT_INFO, renderReport, type ReportFormat } from '../../report/formats.ts';
 import {
   createReportSubject,
@@ -114,7 +115,7 @@ function selectDayBefore(entries: readonly TimelineEntry[], { opened }: Incident
 }
 
 async function loadStateEntries(
-  { store }: ExportDeps,
+  deps: ExportDeps,
   { kind: subject, cluster, incident, entries }: ExportScope,
   runs: readonly Run[],
 ): Promise<readonly TimelineEntry[]> {
@@ -122,11 +123,29 @@ async function loadStateEntries(
     (subject !== 'run' && incident?.state !== 'resolved') || runs.some(({ endedAt }) => endedAt === null);
   const last = entries.at(-1);
   const until = isOngoing || last === undefined ? {} : { until: last.sequence + LATE_ENTRIES };
+  const times = [...entries.map(({ happenedAt }) => happenedAt), ...runs.map(({ createdAt }) => createdAt)];
+  const from = times.reduce((first, at) => Math.min(first, at), incident?.opened.at ?? deps.clock.nowMs());
+  const after = await findStatesBefore(deps, { cluster, before: from - MAX_LEAD_UP_MS, ...until });
   const kinds = ['member-state', 'step-done', 'not-seen'] as const;
   const entriesByKind = await Promise.all(
-    kinds.map((kind) => store.listTimeline({ cluster, kind, limit: MAX_STATE_ENTRIES, ...until })),
+    kinds.map((kind) => deps.store.listTimeline({ cluster, kind, after, limit: MAX_STATE_ENTRIES, ...until })),
   );
   return entriesByKind.flat();
+}
+
+/**
+ * Returns the sequence number after which the timeline shows each member's state before a period, and the change to it.
+ * That takes two states, because a step can report a change before the next probe does.
+ */
+async function findStatesBefore({ store, clusters }: ExportDeps, period: TimelineQuery): Promise<number> {
+  const members = clusters.find(({ name }) => name === period.cluster)?.members ?? [];
+  const starts = await Promise.all(
+    members.map(async ({ name }) => {
+      const [earlier, later] = await store.listTimeline({ ...period, kind: 'member-state', member: name, limit: 2 });
+      return earlier === undefined || later === undefined ? 0 : earlier.sequence - 1;
+    }),
+  );
+  return starts.length === 0 ? 0 : Math.min(...starts);
 }
 
 /** Renders the export. The error is the reason why rendering failed, or null if no image renderer is available. */

@@ -3,7 +3,7 @@
  * named cluster or to the command's place.
  */
 import { findApprovalRequest } from '../../domain/run/admission.ts';
-import { isEnded, type Run, type RunState } from '../../domain/run/run.ts';
+import { isEnded, type Run, type RunState, type RunSummary } from '../../domain/run/run.ts';
 import { err, ok, type Result } from '../../domain/common/result.ts';
 import type { RefusalReason } from '../../domain/remediation/refusal.ts';
 import { isSamePerson } from '../../domain/policy/identity.ts';
@@ -24,6 +24,7 @@ import {
   formatTextLeavesThread,
   formatWhichPlanTitle,
   formatWhichRunTitle,
+  MAX_LISTED,
 } from '../../messages/answers/run-selection.ts';
 import { requireCluster } from '../context/cluster-lookup.ts';
 import { renderProblem, renderRefusal } from '../context/error-replies.ts';
@@ -42,7 +43,15 @@ import {
 import { LAST_RUN } from '../parser/parse-value.ts';
 import { suggest } from '../parser/suggest.ts';
 import { unprefixedCommand } from '../../domain/common/rich-text.ts';
-import { expireOverdueRuns, findVisibleRun, listRecentRuns, listAllVisibleRuns } from './visible-runs.ts';
+import {
+  expireOverdueRuns,
+  findVisibleRun,
+  listRecentRuns,
+  listRecentSummaries,
+  listVisibleSummaries,
+  loadListedRuns,
+  RECENT_PLAN_MS,
+} from './visible-runs.ts';
 import { includesCluster, includesRun, toReadingPlace, type Place } from '../context/place.ts';
 import { appendFreeText } from '../parser/free-text.ts';
 import { findMistypedCluster } from '../parser/mistyped-cluster.ts';
@@ -68,12 +77,15 @@ export interface RunSelector {
 
 export async function chooseRun(ctx: CommandContext, selector: RunSelector): Promise<Result<Run, RenderedMessage>> {
   await expireOverdueRuns(ctx);
-  if (selector.id === null) return chooseOnlyMatch(ctx, await listRecentRuns(ctx), selector, null);
   const scope = findClusterScope(ctx, selector.id);
-  if (scope === null && selector.id !== LAST_RUN) return chooseRunById(ctx, selector.id, selector.command);
-  const runs = await listRecentRuns(ctx);
-  const newest = runs.find(({ cluster }) => includesCluster(toReadingPlace(ctx.place), cluster));
-  return scope === null && newest !== undefined ? ok(newest) : chooseOnlyMatch(ctx, runs, selector, scope);
+  if (selector.id !== null && scope === null) {
+    if (selector.id !== LAST_RUN) return chooseRunById(ctx, selector.id, selector.command);
+    const recent = await listRecentSummaries(ctx);
+    const local = recent.filter(({ cluster }) => includesCluster(toReadingPlace(ctx.place), cluster));
+    const [newest] = await loadListedRuns(ctx, local.slice(0, 1));
+    if (newest !== undefined) return ok(newest);
+  }
+  return chooseOnlyMatch(ctx, await listRecentRuns(ctx, selector.acceptedStates), selector, scope);
 }
 
 function findClusterScope(ctx: CommandContext, name: string | null): RunScope | null {
@@ -89,7 +101,7 @@ export async function chooseRunById(
 ): Promise<Result<Run, RenderedMessage>> {
   const exact = await findVisibleRun(ctx, id);
   if (exact !== null) return ok(exact);
-  const found = findByPrefix(await listAllVisibleRuns(ctx), id, command);
+  const found = await findByPrefix(ctx, id, command);
   if (
     !found.ok ||
     id.length >= MIN_FOREIGN_PREFIX ||
@@ -120,19 +132,15 @@ export async function chooseRunWithText(
   }
   await expireOverdueRuns(ctx);
   const named = await findVisibleRun(ctx, trimPunctuation(freeText.split(/\s/, 1)[0] ?? '').toLowerCase());
-  const recent = await listRecentRuns(ctx);
-  const runs = named === null || recent.some(({ id }) => id === named.id) ? recent : [...recent, named];
-  const first = parseLeadingId(
-    'run',
-    freeText,
-    runs.map(({ id }) => id),
-  );
-  const leadingRun = first?.kind === 'id' ? runs.find(({ id }) => id === first.id) : undefined;
-  if (first?.kind === 'id' && leadingRun !== undefined) return ok({ run: leadingRun, freeText: first.rest });
+  const ids = [
+    ...new Set([...(await listRecentSummaries(ctx)), ...(named === null ? [] : [named])].map(({ id }) => id)),
+  ];
+  const first = parseLeadingId('run', freeText, ids);
+  const leadingRun = first?.kind === 'id' ? await findVisibleRun(ctx, first.id) : null;
+  if (first?.kind === 'id' && leadingRun !== null) return ok({ run: leadingRun, freeText: first.rest });
   if (first?.kind === 'unknown') return err(unknownRunError(first.typed, first.near, selector.command));
-  const chosen = chooseByText(ctx, runs, selector, freeText);
+  const chosen = chooseByText(ctx, await listRecentRuns(ctx, selector.acceptedStates), selector, freeText);
   if (!chosen.ok) return chosen;
-  const ids = runs.map(({ id }) => id);
   const other = findIdsInText('run', freeText, ids).find((id) => id !== chosen.value.id);
   return other === undefined
     ? ok({ run: chosen.value, freeText: isOnlyScope(ctx, freeText) ? null : freeText })
@@ -177,7 +185,7 @@ function mentionedRunError(selector: RunSelector, { id }: Run, other: string, id
 /** The cluster or incident named by the first word of a command's free text, as a filter on runs. */
 interface RunScope {
   readonly name: string;
-  includes(run: Run): boolean;
+  includes(run: RunSummary): boolean;
 }
 
 function parseScope(ctx: CommandContext, freeText: string): RunScope | null {
@@ -207,20 +215,22 @@ export async function chooseRunToWaitFor(
   const chosen = await chooseRun({ ...ctx, place }, { id, acceptedStates: fits, command: 'wait' });
   const scope = findClusterScope(ctx, id);
   if (chosen.ok || (id !== null && scope === null)) return chosen;
-  const runs = (await listRecentRuns(ctx)).filter((run) => scope?.includes(run) ?? includesRun(place, run));
-  const newest = runs[0];
+  const runs = (await listRecentSummaries(ctx)).filter((run) => scope?.includes(run) ?? includesRun(place, run));
+  const [newest] = await loadListedRuns(ctx, runs.slice(0, 1));
   return newest !== undefined && runs.every((run) => isEnded(run.state)) ? ok(newest) : chosen;
 }
 
-function findByPrefix(runs: readonly Run[], id: string, command: string): Result<Run, RenderedMessage> {
+async function findByPrefix(ctx: CommandContext, id: string, command: string): Promise<Result<Run, RenderedMessage>> {
+  const runs = await listVisibleSummaries(ctx);
   const matching = runs.filter((run) => run.id.startsWith(id));
-  const first = matching[0];
+  const listed = await loadListedRuns(ctx, matching.slice(0, MAX_LISTED));
+  const first = listed[0];
   if (first !== undefined && matching.length === 1) return ok(first);
   if (first !== undefined) {
     return err(
       renderProblem({
         code: 'ambiguous-run',
-        text: formatAmbiguousRunPrefix(id, matching),
+        text: formatAmbiguousRunPrefix(id, listed, matching.length),
         next: unprefixedCommand(`${command} <run>`),
       }),
     );
@@ -318,8 +328,6 @@ function buildLine({ command, rest = '', freeText }: RunSelector, [first, ...oth
 }
 
 const DECISION_COMMANDS: ReadonlySet<string> = new Set(['approve', 'reject']);
-/** How long after a plan was decided or discarded a user might still be reading its card. */
-const RECENT_PLAN_MS = 15 * 60_000;
 
 /**
  * Finds another plan that recently stopped waiting for approval, so that the user may mean it instead of `pending`. A

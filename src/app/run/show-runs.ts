@@ -8,9 +8,10 @@ import type { CommandContext } from '../context/command-context.ts';
 import { loadPlanView } from './render-card.ts';
 import { chooseRun } from './choose-run.ts';
 import { buildPlanFiles } from './plan-files.ts';
-import { expireOverdueRuns, MAX_RECENT_RUNS, listRecentRuns } from './visible-runs.ts';
+import { expireOverdueRuns, loadListedRuns, MAX_RECENT_RUNS } from './visible-runs.ts';
 import type { RenderedMessage } from '../../ports/chat.ts';
 import { includesCluster, UNBOUND } from '../context/place.ts';
+import { visibleClusters } from '../context/role-checks.ts';
 
 /**
  * Shows one run, or lists the recent runs if `id` is null. If the list has a single run, its details are posted in the
@@ -19,9 +20,10 @@ import { includesCluster, UNBOUND } from '../context/place.ts';
 export async function showRuns(ctx: CommandContext, id: string | null): Promise<void> {
   if (id !== null) return showOne(ctx, id, renderRunDetail);
   await expireOverdueRuns(ctx);
-  const recent = await listRecentRuns(ctx);
   const place = ctx.place.clusters.length === 0 ? UNBOUND : ctx.place;
-  const runs = recent.filter(({ cluster }) => includesCluster(place, cluster)).slice(0, MAX_RECENT_RUNS);
+  const visible = visibleClusters(ctx.person, ctx.deps.clusters).map(({ name }) => name);
+  const clusters = visible.filter((name) => includesCluster(place, name));
+  const runs = await loadListedRuns(ctx, await ctx.deps.store.listRunSummaries({ clusters, limit: MAX_RECENT_RUNS }));
   const root = await ctx.post({ message: runsMessage(runs, ctx.deps.clock.nowMs()), data: runsData(runs) });
   const only = runs[0];
   if (only !== undefined && runs.length === 1)

@@ -1,6 +1,8 @@
 /** Loads runs on behalf of a user. Runs of clusters that the user may not view are treated as nonexistent. */
 import { RUN_ID_PATTERN, type RunId } from '../../domain/common/ids.ts';
-import type { Run } from '../../domain/run/run.ts';
+import { REPLANNABLE_STATES } from '../../domain/run/admission.ts';
+import { isEnded, type Run, type RunState, type RunSummary } from '../../domain/run/run.ts';
+import { includesRun } from '../context/place.ts';
 import { visibleClusters } from '../context/role-checks.ts';
 import type { CommandContext } from '../context/command-context.ts';
 import { expirePlans } from './pending-approvals.ts';
@@ -22,26 +24,51 @@ export async function findVisibleRun(ctx: CommandContext, id: string): Promise<R
 }
 
 /**
- * Number of recent runs loaded per cluster. The active run is always among them, because only runs that never started
+ * Number of recent runs listed per cluster. The active run is always among them, because only runs that never started
  * can be newer.
  */
 export const MAX_RECENT_RUNS = 50;
 
-/**
- * Lists the recent runs of the clusters that the user may view, newest first. The list is limited because each run is
- * loaded in full, and loading years of runs would block other users.
- */
-export async function listRecentRuns(ctx: CommandContext): Promise<readonly Run[]> {
+/** How long after a plan was decided or discarded a user might still be reading its card. */
+export const RECENT_PLAN_MS = 15 * 60_000;
+
+/** Lists the recent runs of the clusters that the user may view, newest first. */
+export async function listRecentSummaries(ctx: CommandContext): Promise<readonly RunSummary[]> {
   const clusters = visibleClusters(ctx.person, ctx.deps.clusters);
   const runs = await Promise.all(
-    clusters.map(({ name }) => ctx.deps.store.listRuns({ cluster: name, limit: MAX_RECENT_RUNS })),
+    clusters.map(({ name }) => ctx.deps.store.listRunSummaries({ clusters: [name], limit: MAX_RECENT_RUNS })),
   );
   return runs.flat().toSorted((a, b) => b.createdAt - a.createdAt);
 }
 
+/**
+ * Loads the runs that a command without an ID can mean or mention, newest first: those that are open, have just ended
+ * or are in one of the `states`, the newest one, and the newest one of the command's place.
+ */
+export async function listRecentRuns(ctx: CommandContext, states: readonly RunState[] = []): Promise<readonly Run[]> {
+  const recent = await listRecentSummaries(ctx);
+  const newest = [recent[0], recent.find((run) => includesRun(ctx.place, run))];
+  const isCurrent = ({ state, endedAt, expiresAt }: RunSummary): boolean =>
+    !isEnded(state) || ctx.deps.clock.nowMs() - (endedAt ?? expiresAt) < RECENT_PLAN_MS;
+  const wanted = recent.filter((run) => isCurrent(run) || states.includes(run.state) || newest.includes(run));
+  return loadListedRuns(ctx, wanted);
+}
+
 /** Lists every run that the user may view. Needed for ID prefixes and old buttons, which can refer to any run. */
+export function listVisibleSummaries(ctx: CommandContext): Promise<readonly RunSummary[]> {
+  const clusters = visibleClusters(ctx.person, ctx.deps.clusters).map(({ name }) => name);
+  return ctx.deps.store.listRunSummaries({ clusters });
+}
+
+/** Loads every visible run whose card can still have a button. */
 export async function listAllVisibleRuns(ctx: CommandContext): Promise<readonly Run[]> {
-  const visible = new Set(visibleClusters(ctx.person, ctx.deps.clusters).map((cluster) => cluster.name));
-  const runs = await ctx.deps.store.listRuns({});
-  return runs.filter((run) => visible.has(run.cluster));
+  const all = await listVisibleSummaries(ctx);
+  const withButtons = all.filter(({ state }) => !isEnded(state) || REPLANNABLE_STATES.has(state));
+  return loadListedRuns(ctx, withButtons);
+}
+
+/** A run that was archived since it was listed is left out. */
+export async function loadListedRuns({ deps }: CommandContext, listed: readonly RunSummary[]): Promise<readonly Run[]> {
+  const runs = await Promise.all(listed.map(({ id }) => deps.store.findRun(id)));
+  return runs.filter((run) => run !== null);
 }

@@ -101,16 +101,20 @@ export async function buildHistoryMessage(
 ): Promise<Message> {
   const to = ctx.deps.clock.nowMs();
   const { store } = ctx.deps;
-  const all = await store.listTimeline({ cluster: cluster.name });
+  const from = to - ms;
+  const revisions = await store.listTimeline({ cluster: cluster.name, kind: 'revision-changed', from });
   const stored = await loadRecord(store, cluster.name);
   const { record } = store.isReadOnly && inspection ? applyProbe(ctx.deps, stored.record, inspection) : stored;
-  const incidents = await store.listIncidents({ cluster: cluster.name });
+  const resolved = await store.listIncidents({ cluster: cluster.name, resolvedFrom: from });
+  const open = await store.findOpenIncident(cluster.name);
   return historyMessage({
     cluster: cluster.name,
     ms,
     now: to,
-    incidents: incidents.filter(({ resolved }) => resolved === null || resolved.at >= to - ms).toReversed(),
-    history: computeHistory(all, { from: to - ms, to, record }),
+    incidents: [...resolved.toReversed(), ...(open === null ? [] : [open])].toSorted(
+      (a, b) => a.opened.at - b.opened.at,
+    ),
+    history: computeHistory(revisions, { from, to, record }),
   });
 }
 

@@ -2,10 +2,11 @@
  * Implements `timeline`: shows the entries of an incident, a run, a cluster or everything that the user may view, as a
  * card or as a file.
  */
+import type { Message } from '../../chat/message.ts';
 import { fileMessage, timelineData, timelineMessage } from '../../chat/views/timeline.ts';
 import type { RunId } from '../../domain/common/ids.ts';
 import { unprefixedCommand } from '../../domain/common/rich-text.ts';
-import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
+import type { ReportSubject } from '../../domain/incident/report-subject.ts';
 import { formatTimelineSubject } from '../../messages/cards/timeline.ts';
 import { didYouMean, formatAmbiguousMember, quoteInput } from '../../messages/answers/parse-errors.ts';
 import { buildNoteCommand, formatFilteredTimeline, formatMaybeArchivedHint } from '../../messages/answers/timelines.ts';
@@ -17,7 +18,7 @@ import { visibleClusters } from '../context/role-checks.ts';
 import { findCluster } from '../context/cluster-lookup.ts';
 import type { CommandContext } from '../context/command-context.ts';
 import { isStandaloneConsole } from '../routing/card-addresses.ts';
-import { chooseIncident, listVisibleIncidents } from '../incident/choose-incident.ts';
+import { chooseIncident } from '../incident/choose-incident.ts';
 import { isIdPrefix, matchName, trimPunctuation } from '../parser/match-name.ts';
 import { suggest } from '../parser/suggest.ts';
 import { chooseRun } from '../run/choose-run.ts';
@@ -29,6 +30,7 @@ import {
   type ExportScope,
 } from '../incident/timeline-export.ts';
 import { includesCluster, toReadingPlace } from '../context/place.ts';
+import { loadOutline, streamExportFile } from './long-export.ts';
 
 /** The number of entries in the JSON data. */
 const MAX_DATA_ENTRIES = 100;
@@ -37,29 +39,12 @@ const MAX_CARD_ENTRIES = 1_000;
 
 /** The incident, run or cluster that `timeline` shows (or everything), and the next command to suggest. */
 interface TimelineTarget extends Omit<ExportScope, 'entries'> {
-  /** An entry is included if it matches any of these queries. */
-  readonly queries: readonly TimelineQuery[];
+  readonly query: TimelineQuery;
   readonly next: string;
   /** Set if the timeline is limited to one member of the cluster. */
   readonly member?: string;
   /** Set if the timeline is limited to what happened from this time on. */
   readonly from?: number;
-}
-
-/** The newest entries of the requested timeline, and its total number of entries. */
-interface LoadedTimeline extends ExportScope {
-  readonly all: number;
-}
-
-async function loadEntries({ deps }: CommandContext, target: TimelineTarget, limit: number): Promise<LoadedTimeline> {
-  const parts: TimelineEntry[] = [];
-  let total = 0;
-  for (const query of target.queries) {
-    parts.push(...(await deps.store.listTimeline({ ...query, limit })));
-    total += await deps.store.countTimeline(query);
-  }
-  const entries = parts.toSorted((a, b) => a.sequence - b.sequence).slice(-limit);
-  return { ...target, entries, all: total };
 }
 
 /**
@@ -75,8 +60,7 @@ export async function showTimeline(
   const whole = await resolveTarget(ctx, about);
   if (whole === null) return;
   const from = sinceMs === null ? null : ctx.deps.clock.nowMs() - sinceMs;
-  const target =
-    from === null ? whole : { ...whole, from, queries: whole.queries.map((query) => ({ ...query, from })) };
+  const target = from === null ? whole : { ...whole, from, query: { ...whole.query, from } };
   await (format === null ? postCard(ctx, target) : postFile(ctx, target, format));
 }
 
@@ -91,8 +75,8 @@ async function resolveTarget(ctx: CommandContext, about: string | null): Promise
   const cluster = named === undefined ? undefined : findCluster(ctx.deps, named);
   if (cluster !== undefined) {
     const { name } = cluster;
-    const queries = [{ cluster: name }];
-    return { kind: 'cluster', name, cluster: name, incident: null, queries, next: `status ${name}` };
+    const query = { cluster: name };
+    return { kind: 'cluster', name, cluster: name, incident: null, query, next: `status ${name}` };
   }
   const matching = listMemberTargets(ctx, about);
   const local = matching.filter(({ name }) => includesCluster(ctx.place, name));
@@ -136,17 +120,18 @@ function listMemberTargets(ctx: CommandContext, about: string): readonly Timelin
       typed,
     )?.name;
     if (member === undefined) return [];
-    const queries = [{ cluster: name, member }];
-    return [{ kind: 'cluster', name, cluster: name, incident: null, member, queries, next: `timeline ${name}` }];
+    const query = { cluster: name, member };
+    return [{ kind: 'cluster', name, cluster: name, incident: null, member, query, next: `timeline ${name}` }];
   });
 }
 
 /** Selects the incident of the current thread, or else the newest one. */
 async function resolveLatestIncident(ctx: CommandContext): Promise<TimelineTarget | null> {
   const place = toReadingPlace(ctx.place);
-  const incidents = await listVisibleIncidents(ctx);
-  const id = place.incident ?? incidents.find(({ cluster }) => includesCluster(place, cluster))?.id;
-  return resolveIncidentTarget(ctx, id ?? null);
+  const visible = visibleClusters(ctx.person, ctx.deps.clusters).map(({ name }) => name);
+  const clusters = visible.filter((name) => includesCluster(place, name));
+  const [newest] = await ctx.deps.store.listIncidents({ clusters, limit: 1 });
+  return resolveIncidentTarget(ctx, place.incident ?? newest?.id ?? null);
 }
 
 async function resolveRunTarget(ctx: CommandContext, id: string): Promise<TimelineTarget | null> {
@@ -156,7 +141,7 @@ async function resolveRunTarget(ctx: CommandContext, id: string): Promise<Timeli
     return null;
   }
   const { cluster, id: run }: { readonly cluster: ExportScope['cluster']; readonly id: RunId } = chosen.value;
-  return { kind: 'run', name: run, cluster, incident: null, queries: [{ run }], next: `runs ${run}` };
+  return { kind: 'run', name: run, cluster, incident: null, query: { run }, next: `runs ${run}` };
 }
 
 async function resolveIncidentTarget(ctx: CommandContext, id: string | null): Promise<TimelineTarget | null> {
@@ -167,8 +152,8 @@ async function resolveIncidentTarget(ctx: CommandContext, id: string | null): Pr
   }
   const incident = chosen.value;
   const next = incident.state === 'resolved' ? `status ${incident.cluster}` : buildNoteCommand(incident.id);
-  const queries = [{ incident: incident.id }];
-  return { kind: 'incident', name: incident.id, cluster: incident.cluster, incident, queries, next };
+  const query = { incident: incident.id };
+  return { kind: 'incident', name: incident.id, cluster: incident.cluster, incident, query, next };
 }
 
 /**
@@ -186,9 +171,9 @@ async function replyNotFound(ctx: CommandContext, id: string, errorReply: Render
 }
 
 function buildEverythingTarget(ctx: CommandContext): TimelineTarget {
-  const visible = visibleClusters(ctx.person, ctx.deps.clusters).map(({ name }) => ({ cluster: name }));
-  const queries = [{ cluster: null }, ...visible];
-  return { kind: 'everything', name: 'everything', cluster: null, incident: null, queries, next: 'status' };
+  const visible = visibleClusters(ctx.person, ctx.deps.clusters).map(({ name }) => name);
+  const query = { clusters: [null, ...visible] };
+  return { kind: 'everything', name: 'everything', cluster: null, incident: null, query, next: 'status' };
 }
 
 function formatSubject({ kind, name, member, from }: TimelineTarget): string | null {
@@ -197,13 +182,14 @@ function formatSubject({ kind, name, member, from }: TimelineTarget): string | n
 }
 
 async function postCard(ctx: CommandContext, target: TimelineTarget): Promise<void> {
-  const shown = await loadEntries(ctx, target, MAX_CARD_ENTRIES);
+  const found = await ctx.deps.store.listTimeline({ ...target.query, limit: MAX_CARD_ENTRIES + 1 });
+  const shown = { ...target, entries: found.slice(-MAX_CARD_ENTRIES) };
   const chart = await renderChart(ctx, shown);
   const message = timelineMessage({
     about: formatSubject(target),
     now: ctx.deps.clock.nowMs(),
     entries: shown.entries,
-    isPartial: shown.all > shown.entries.length,
+    isPartial: found.length > shown.entries.length,
     runs: await loadRuns(ctx.deps.store, shown.entries),
     next: target.next,
     chartFile: chart?.name ?? null,
@@ -224,12 +210,32 @@ async function renderChart({ deps }: CommandContext, target: ExportScope): Promi
 }
 
 async function postFile(ctx: CommandContext, target: TimelineTarget, format: ReportFormat): Promise<void> {
+  const { store, chats } = ctx.deps;
+  const all = await store.countTimeline(target.query);
   // A standalone console has no other users to block, so it exports all entries.
-  const isStandalone = isStandaloneConsole(ctx.deps.chats);
-  const exported = await loadEntries(ctx, target, isStandalone ? Number.MAX_SAFE_INTEGER : MAX_FILE_ENTRIES);
-  if (!isStandalone) await ctx.deps.timers.sleep(0);
-  const subject = await loadReportSubject(ctx.deps, exported);
-  if (!isStandalone) await ctx.deps.timers.sleep(0);
+  const isLong = all > MAX_FILE_ENTRIES && isStandaloneConsole(chats);
+  const subject = await (isLong ? loadOutline(ctx.deps, target, target.query) : loadNewest(ctx, target));
+  const data = timelineData(await store.listTimeline({ ...target.query, limit: MAX_DATA_ENTRIES }));
+  const describe = (file: string, bytes: number | null): Message =>
+    fileMessage({
+      about: formatSubject(target),
+      now: ctx.deps.clock.nowMs(),
+      format: REPORT_FORMAT_INFO[format].name,
+      file,
+      bytes,
+      entries: subject.entries.length,
+      all,
+      range: subject.range,
+      head: subject.head,
+      isImage: format === 'png',
+      isReport: format === 'html' && (target.kind === 'incident' || target.kind === 'run'),
+      next: target.next,
+    });
+  if (isLong && format !== 'png') {
+    const streamedFile = streamExportFile(store, subject, format);
+    await ctx.post({ message: describe(streamedFile.name, null), data, streamedFile });
+    return;
+  }
   const file = await renderExportFile(ctx.deps, subject, format);
   if (!file.ok) {
     await replyWithProblem(ctx, {
@@ -239,20 +245,15 @@ async function postFile(ctx: CommandContext, target: TimelineTarget, format: Rep
     });
     return;
   }
-  const { name, bytes } = file.value;
-  const message = fileMessage({
-    about: formatSubject(target),
-    now: ctx.deps.clock.nowMs(),
-    format: REPORT_FORMAT_INFO[format].name,
-    file: name,
-    bytes: bytes.byteLength,
-    entries: subject.entries.length,
-    all: exported.all,
-    range: subject.range,
-    head: subject.head,
-    isImage: format === 'png',
-    isReport: format === 'html' && (target.kind === 'incident' || target.kind === 'run'),
-    next: target.next,
-  });
-  await ctx.post({ message, data: timelineData(exported.entries.slice(-MAX_DATA_ENTRIES)), files: [file.value] });
+  await ctx.post({ message: describe(file.value.name, file.value.bytes.byteLength), data, files: [file.value] });
+}
+
+/** Lets other commands run between the stages of an export. */
+async function loadNewest({ deps }: CommandContext, target: TimelineTarget): Promise<ReportSubject> {
+  const isShared = !isStandaloneConsole(deps.chats);
+  const entries = await deps.store.listTimeline({ ...target.query, limit: MAX_FILE_ENTRIES });
+  if (isShared) await deps.timers.sleep(0);
+  const subject = await loadReportSubject(deps, { ...target, entries });
+  if (isShared) await deps.timers.sleep(0);
+  return subject;
 }

@@ -88,7 +88,8 @@ export interface FileView {
   /** Display name of the export format, such as `Markdown` or `an HTML page`. */
   readonly format: string;
   readonly file: string;
-  readonly bytes: number;
+  /** Null if the file is yet to be written. */
+  readonly bytes: number | null;
   readonly entries: number;
   /** Total number of entries. The file may contain only the newest ones. */
   readonly all: number;
@@ -112,15 +113,18 @@ export function fileMessage(view: FileView): Message {
     range === null || isReport
       ? []
       : [text(TIMELINE_CARD.from(), time(range.from, view.now), TIMELINE_CARD.to(), time(range.to, view.now), '.')];
-  const size = bytes < 10_240 ? `${bytes} bytes` : `${Math.round(bytes / 1024)} KiB`;
   const chain = head === null || isReport ? [] : [note(TIMELINE_CARD.head(head.sequence, head.hash))];
   return message(title, 'neutral', [
     heading(title),
     ...(isImage ? [{ kind: 'image', alt: TIMELINE_CARD.chart(about), file } as const] : []),
     ...period,
-    text(mono(file), `, ${size}.`),
+    text(mono(file), bytes === null ? '.' : `, ${formatSize(bytes)}.`),
     ...(entries < all ? [text(TIMELINE_CARD.newest(entries, all))] : []),
     ...chain,
     nextCommand(next),
   ]);
+}
+
+function formatSize(bytes: number): string {
+  return bytes < 10_240 ? `${bytes} bytes` : `${Math.round(bytes / 1024)} KiB`;
 }

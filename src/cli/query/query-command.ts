@@ -39,6 +39,7 @@ import {
 import { listArguments, probesClusters, QUERIES, runQuery, type QueryName } from './query.ts';
 import { formatCommandWithPaths, formatShellHint, toShellNext, type HintPaths } from '../shared/shell-hints.ts';
 import { createShutdownSignal } from '../shared/signals.ts';
+import { preferSmallHeap } from '../shared/small-heap.ts';
 import { outputLayout, writeStdout } from '../shared/terminal.ts';
 import { printStderr, reportUsageError } from '../shared/usage-error.ts';
 
@@ -104,7 +105,7 @@ function hasReadError(result: Report['results'][number]): boolean {
 /** Returns false if standard output could not be written. A monitoring plugin reports its errors there too. */
 async function printReport(report: Report, format: 'json' | 'text', warnings: string[]): Promise<boolean> {
   if (format === 'json') return writeStdout(formatJsonReport(report));
-  if (report.file !== null) return writeStdout(report.file);
+  if (report.file !== null) return 'isWritten' in report.file ? report.file.isWritten : writeStdout(report.file);
   const [first] = report.results;
   if (first?.kind === 'logs') return printLog(first, warnings);
   const layout = outputLayout();
@@ -241,6 +242,7 @@ async function answer(
         next: `${command} > timeline.png`,
       });
     }
+    if ((options['format'] ?? '') !== '') await preferSmallHeap();
     const deps = wantsImage ? await withImageRenderer(opened.deps) : opened.deps;
     const stop = AbortSignal.any([interrupted, crashed]);
     const running = runQuery(deps, { ...invocation, interrupted: stop, onProgress: progress.show });
@@ -258,7 +260,10 @@ async function answer(
       ...each,
       cards: each.cards.map((card) => withShellError(card, paths)),
     }));
-    return ok(buildReport(name, forShell, paths));
+    const report = buildReport(name, forShell, paths);
+    // It reads from the store, which is closed before the report is printed.
+    const streamed = forShell[0]?.cards[0]?.streamedFile;
+    return ok(streamed === undefined ? report : { ...report, file: { isWritten: await writeStdout(streamed.text) } });
   } finally {
     progress.clear();
     await opened.close();

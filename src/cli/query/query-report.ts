@@ -34,8 +34,8 @@ export interface Report {
   readonly results: readonly (JsonOutput & { readonly health?: Health })[];
   readonly error: ReportError | null;
   readonly cards: readonly Message[];
-  /** The export that `--format` requested. */
-  readonly file: Uint8Array | null;
+  /** The export that `--format` requested. A long one has already been streamed to standard output. */
+  readonly file: Uint8Array | { readonly isWritten: boolean } | null;
 }
 
 /** The exit codes of the Monitoring Plugins interface: https://www.monitoring-plugins.org/doc/guidelines.html */

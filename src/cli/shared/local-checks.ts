@@ -18,7 +18,7 @@ const DISK_WARN_BYTES = 1024 ** 3;
 const DISK_FAIL_BYTES = 64 * 1024 ** 2;
 
 export async function runLocalChecks(setup: Setup, store: Audit): Promise<readonly DoctorCheck[]> {
-  return [...configChecks(setup), await diskCheck(setup.dataDir), databaseCheck(setup.dataDir, store)];
+  return [...configChecks(setup), await diskCheck(setup.dataDir), await databaseCheck(setup.dataDir, store)];
 }
 
 /** Runs the same checks in a process that does not hold the data directory. */
@@ -44,7 +44,7 @@ async function checkDataDirectory(dataDir: string): Promise<DoctorCheck> {
   const reader = openAudit(dataDir);
   if (!reader.ok) return fail(reader.error);
   try {
-    return databaseCheck(dataDir, reader.value);
+    return await databaseCheck(dataDir, reader.value);
   } finally {
     reader.value.close();
   }
@@ -86,11 +86,11 @@ async function diskCheck(dataDir: string): Promise<DoctorCheck> {
   return { id: 'disk', target: dataDir, state, next: state === 'ok' ? null : formatLowDiskSpaceHint(free) };
 }
 
-function databaseCheck(dataDir: string, store: Audit): DoctorCheck {
+async function databaseCheck(dataDir: string, store: Audit): Promise<DoctorCheck> {
   const check = { id: 'database', target: dataDir };
   const head = store.checkHead();
   if (!head.ok) return { ...check, state: 'fail', next: richTextToString(head.problem.next) };
-  const verdict = store.auditVerify();
+  const verdict = await store.auditVerifyInBackground();
   if (verdict.ok) return { ...check, state: 'ok', next: null };
   return { ...check, state: 'fail', next: formatCorruptTimelineHint(verdict.sequence) };
 }

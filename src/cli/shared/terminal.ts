@@ -27,10 +27,15 @@ function outputWidth(): number {
  * Writes a command's whole output. Reports a failure, such as a full disk, and returns false. A reader that closes the
  * pipe early, as `head` does, is not a failure.
  */
-export async function writeStdout(content: string | Uint8Array): Promise<boolean> {
-  const error = await new Promise<NodeJS.ErrnoException | null | undefined>((resolve) => {
-    process.stdout.once('error', resolve).write(content, resolve);
-  });
+export async function writeStdout(content: string | Uint8Array | AsyncIterable<string>): Promise<boolean> {
+  const chunks = typeof content === 'string' || content instanceof Uint8Array ? [content] : content;
+  let error: NodeJS.ErrnoException | null | undefined;
+  // The callback gets the error too. Without a listener, it would end the process.
+  process.stdout.once('error', () => undefined);
+  for await (const chunk of chunks) {
+    error = await new Promise<typeof error>((resolve) => process.stdout.write(chunk, resolve));
+    if (error !== null && error !== undefined) break;
+  }
   if (error === null || error === undefined || error.code === 'EPIPE') return true;
   reportUsageError(formatStdoutWriteError(error.code ?? error.message));
   return false;

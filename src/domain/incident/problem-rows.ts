@@ -8,6 +8,7 @@ import { type Candidate, explains, isDaemonState, isSymptom } from '../problems/
 import type { Run, StepRecord } from '../run/run.ts';
 import { getStepTraits } from '../run/step-traits.ts';
 import { getStepKind, isSkipped } from '../run/steps.ts';
+import { createOverlapFinder } from '../time/overlap-finder.ts';
 import { MINUTE_MS } from '../time/units.ts';
 import {
   getLastingTitle,
@@ -41,14 +42,23 @@ export function listProblemRows(
   now: number,
 ): readonly ProblemRow[] {
   const repairs = runs.map((run) => ({ run, steps: run.steps.filter(isDoneByLockstep) }));
+  // The export of a cluster has years of problems and runs, so each problem is compared only with those of its time.
+  const findRepairs = createOverlapFinder(repairs, ({ steps }) => {
+    const starts = steps.flatMap(({ startedAt }) => startedAt ?? []);
+    return { from: Math.min(Number.MAX_VALUE, ...starts), to: Math.max(0, ...starts) };
+  });
+  const findProblems = createOverlapFinder(problems, (problem) => toPeriod(problem, 0));
   const findRun = (problem: OwnedProblem): Run | undefined =>
-    repairs.findLast(({ run, steps }) => hasRepaired(run, steps, problem))?.run;
+    findRepairs(toPeriod(problem, 0)).findLast(({ run, steps }) => hasRepaired(run, steps, problem))?.run;
   // A run that has brought a member back has also ended the other states of its daemon.
   const returns = new Map(
     problems.filter(({ kind }) => kind === 'outage').map((outage) => [toEndKey(outage), findRun(outage)]),
   );
   const rows = problems
-    .filter((problem) => problem.kind !== 'outage' && !isExplained(problem, problems))
+    .filter(
+      (problem) =>
+        problem.kind !== 'outage' && !isExplained(problem, findProblems(toPeriod(problem, SYMPTOM_MARGIN_MS))),
+    )
     .map((problem): ProblemRow => {
       const { kind, member, from, end } = problem;
       return {
@@ -83,6 +93,11 @@ export function listProblemRows(
   return dropPreludes(dropPassing(merged), dropPassing(byMember))
     .map((row) => ({ ...row, sharesTitle: namesOthers(row) }))
     .toSorted((a, b) => a.from - b.from);
+}
+
+function toPeriod({ from, end }: OwnedProblem, marginMs: number): { from: number; to: number } {
+  const times = end === null ? [from, Infinity] : [from, end.lastSeenAt, end.at];
+  return { from: Math.min(...times) - marginMs, to: Math.max(...times) + marginMs };
 }
 
 function toEndKey({ member, end }: OwnedProblem): string {

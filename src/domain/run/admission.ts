@@ -42,7 +42,7 @@ export function canRetry({ explanation }: Pick<Run, 'explanation'>): boolean {
 }
 
 /** Run states in which nothing was changed and the cluster still needs the run. */
-const REPLANNABLE_STATES: ReadonlySet<RunState> = new Set(['stale', 'expired', 'failed']);
+export const REPLANNABLE_STATES: ReadonlySet<RunState> = new Set(['stale', 'expired', 'failed']);
 
 /** Whether a button can repeat the run's request. */
 export function canPlanAgain(run: Run): boolean {

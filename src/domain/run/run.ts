@@ -85,6 +85,12 @@ export interface Run {
   readonly abortRequestedBy: string | null;
 }
 
+/** What a list needs to select a run, without its plan and steps. */
+export type RunSummary = Pick<
+  Run,
+  'id' | 'cluster' | 'strategy' | 'state' | 'incident' | 'createdAt' | 'expiresAt' | 'endedAt'
+>;
+
 /** States of a run that has not ended. A cluster has at most one such run, besides a scheduled one. */
 export const OPEN_STATES: readonly RunState[] = ['drafted', 'awaiting-approval', 'approved', 'running', 'paused'];
 

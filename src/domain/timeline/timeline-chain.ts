@@ -1,7 +1,7 @@
 /**
  * The timeline's hash chain: each entry's hash covers the entry and the previous hash. Verification detects an entry
  * that was modified, removed or inserted. A truncated tail or an older copy of the whole timeline is still a valid
- * chain, and can be detected only with a head hash stored elsewhere (`expected`).
+ * chain, and can be detected only with a head hash stored elsewhere.
  */
 import { canonicalJson, sha256 } from '../common/canonical-json.ts';
 import { pickExtras, type TimelineEntry } from './timeline.ts';
@@ -55,9 +55,9 @@ export type ChainVerdict =
   | { readonly kind: 'intact'; readonly entries: number; readonly head: string }
   | {
       readonly kind: 'broken';
-      /** The sequence number of the first invalid entry, or 0 if the expected head was not found. */
+      /** The sequence number of the first invalid entry. */
       readonly sequence: number;
-      readonly reason: 'gap' | 'previous-hash' | 'hash' | 'head';
+      readonly reason: 'gap' | 'previous-hash' | 'hash';
     };
 
 /** A position in the hash chain, used as the predecessor of the first entry to verify. */
@@ -68,28 +68,17 @@ export interface ChainLink {
 
 export const GENESIS: ChainLink = { sequence: 0, hash: GENESIS_HASH };
 
-/**
- * Verifies the hash chain, oldest entry first, from the beginning or from the entry that follows `after`. If `expected`
- * (a head hash recorded earlier) is given, the chain must also contain an entry with that hash.
- */
-export function verifyChain(
-  entries: Iterable<TimelineEntry>,
-  expected: string | null = null,
-  after: ChainLink = GENESIS,
-): ChainVerdict {
+/** Verifies the hash chain, oldest entry first, from the beginning or from the entry that follows `after`. */
+export function verifyChain(entries: Iterable<TimelineEntry>, after: ChainLink = GENESIS): ChainVerdict {
   let head = after.hash;
-  let hasExpectedHead = expected === null || expected === after.hash;
   let { sequence } = after;
   for (const entry of entries) {
     sequence += 1;
     const broken = findBreak(entry, sequence, head);
     if (broken !== undefined) return { kind: 'broken', sequence, reason: broken };
     head = entry.hash;
-    if (head === expected) hasExpectedHead = true;
   }
-  return hasExpectedHead
-    ? { kind: 'intact', entries: sequence, head }
-    : { kind: 'broken', sequence: 0, reason: 'head' };
+  return { kind: 'intact', entries: sequence, head };
 }
 
 function findBreak(

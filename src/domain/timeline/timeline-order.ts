@@ -19,14 +19,16 @@ export interface OrderedEntry {
   readonly correctedBy: readonly number[];
 }
 
+const NO_CORRECTIONS: readonly number[] = [];
+
 export function orderTimeline(entries: readonly TimelineEntry[]): readonly OrderedEntry[] {
-  const bySequence = new Map(entries.map((entry) => [entry.sequence, entry]));
-  const unique = [...bySequence.values()].sort((a, b) => a.happenedAt - b.happenedAt || a.sequence - b.sequence);
+  const sorted = entries.toSorted((a, b) => a.happenedAt - b.happenedAt || a.sequence - b.sequence);
+  const unique = sorted.filter(({ sequence }, index) => sorted[index + 1]?.sequence !== sequence);
   const corrections = indexCorrections(unique);
   return unique.map((entry) => ({
     entry,
     lateMs: getRecordingDelayMs(entry),
-    correctedBy: corrections.get(entry.sequence) ?? [],
+    correctedBy: corrections.get(entry.sequence) ?? NO_CORRECTIONS,
   }));
 }
 
@@ -39,7 +41,8 @@ export function getRecordingDelayMs(entry: Pick<TimelineEntry, 'happenedAt' | 'r
 /** Maps each corrected entry to its corrections. An entry can correct only an earlier entry. */
 function indexCorrections(entries: readonly TimelineEntry[]): ReadonlyMap<number, readonly number[]> {
   const byTarget = new Map<number, readonly number[]>();
-  for (const { sequence, corrects } of [...entries].sort((a, b) => a.sequence - b.sequence)) {
+  const corrections = entries.filter(({ corrects }) => corrects !== undefined);
+  for (const { sequence, corrects } of corrections.toSorted((a, b) => a.sequence - b.sequence)) {
     if (corrects === undefined || corrects >= sequence) continue;
     byTarget.set(corrects, [...(byTarget.get(corrects) ?? []), sequence]);
   }

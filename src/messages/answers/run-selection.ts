@@ -34,8 +34,9 @@ export function formatRunMentionedInText(named: string, matching: RunId): string
   return `Your text mentions run ${named}, but the command would apply to run ${matching}. Put the ID of the run you mean before the text.`;
 }
 
-export function formatAmbiguousRunPrefix(id: string, runs: readonly Run[]): string {
-  return `Several run IDs start with ${id}: ${formatRunList(runs)}.`;
+/** `runs` are the first of the `count` that match. */
+export function formatAmbiguousRunPrefix(id: string, runs: readonly Run[], count: number): string {
+  return `Several run IDs start with ${id}: ${formatRunList(runs, count)}.`;
 }
 
 export function formatAmbiguousRun(runs: readonly Run[]): string {
@@ -97,11 +98,11 @@ function formatState(state: RunState): string {
   return state.replace('-', ' ');
 }
 
-const MAX_LISTED = 8;
+export const MAX_LISTED = 8;
 
-function formatRunList(runs: readonly Run[]): string {
+function formatRunList(runs: readonly Run[], count = runs.length): string {
   const listed = runs.slice(0, MAX_LISTED).map(formatCandidate).join(', ');
-  return runs.length > MAX_LISTED ? `${listed} and ${runs.length - MAX_LISTED} more` : listed;
+  return count > MAX_LISTED ? `${listed} and ${count - MAX_LISTED} more` : listed;
 }
 
 function formatCandidate(run: Run): string {

@@ -163,7 +163,11 @@ function getReasonMessages(pkg: Packaging): Readonly<Record<string, string>> {
   };
 }
 
+const MESSAGES_BY_PACKAGING = new WeakMap<Packaging, Readonly<Record<string, string>>>();
+
 /** Returns the explanation of a reason code, or null if the code is unknown. */
 export function explainStepReason(reason: string, pkg: Packaging): string | null {
-  return Object.hasOwn(getReasonMessages(pkg), reason) ? (getReasonMessages(pkg)[reason] ?? null) : null;
+  const messages = MESSAGES_BY_PACKAGING.get(pkg) ?? getReasonMessages(pkg);
+  MESSAGES_BY_PACKAGING.set(pkg, messages);
+  return Object.hasOwn(messages, reason) ? (messages[reason] ?? null) : null;
 }

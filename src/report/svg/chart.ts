@@ -15,8 +15,10 @@ import { CHART_MESSAGES } from '../../messages/report/page.ts';
 import { formatDurationRange, formatReportRange } from '../../messages/report/common.ts';
 import { formatRoundedRange } from '../../messages/report/rounding.ts';
 import { formatReportTitle } from '../../messages/report/title.ts';
+import type { OrderedEntry } from '../../domain/timeline/timeline-order.ts';
 import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
 import { escapeXml } from '../escape-xml.ts';
+import { joinLines, renderEntries, type Rendering, toText } from '../rendering.ts';
 import {
   computeTicks,
   truncateToWidth,
@@ -33,7 +35,7 @@ import {
 } from './frame.ts';
 import { renderGradientDefinitions, renderLaneBars } from './lane-bars.ts';
 import { renderLegend } from './legend.ts';
-import { renderRasterMarks, renderMark, getSymbol, type ChartRow } from './marks.ts';
+import { renderRasterMarks, renderMark, getSymbol, type ChartRow, type Mark } from './marks.ts';
 import { buildStyleSheet, type Theme } from './palette.ts';
 import { renderMilestoneLabels, renderRunBars } from './runs-row.ts';
 import {
@@ -65,6 +67,10 @@ export type Detail = 'whole' | 'bare' | 'embedded' | 'phone';
 const TITLE_HEIGHT = 32;
 
 export function renderSvgReport(subject: ReportSubject, theme: Theme = 'auto', detail: Detail = 'whole'): string {
+  return toText(renderChart(subject, theme, detail));
+}
+
+export function* renderChart(subject: ReportSubject, theme: Theme = 'auto', detail: Detail = 'whole'): Rendering {
   const plotRange = computePlotRange(subject);
   const shown = padRange(plotRange, subject.madeAt);
   const all = buildSwimlanes({ ...subject, range: shown });
@@ -86,25 +92,27 @@ export function renderSvgReport(subject: ReportSubject, theme: Theme = 'auto', d
   const above = detail === 'embedded' ? TITLE_HEIGHT : 0;
   const more = `${formatOlderEntriesNotice(subject, plotRange)}${left > 0 ? CHART_MESSAGES.notDrawn(left) : ''}${CHART_MESSAGES.moreProblems(problems.omitted)}${CHART_MESSAGES.moreInstances(instances.omitted)}`;
   const period = detail === 'embedded' ? '' : `${formatReportRange(subject)} `;
-  const body = [...renderGrid(frame, rows), ...rows.parts, key.text, '</svg>\n'];
-  if (detail === 'phone') {
-    const box = `0 ${TOP - 6} ${width} ${height - TOP}`;
-    const label = escapeXml(CHART_MESSAGES.description(formatReportRange(subject), more));
-    return [`<svg class="lt" viewBox="${box}" role="img" aria-label="${label}">`, ...body].join('\n');
-  }
-  return [
-    `<svg xmlns="http://www.w3.org/2000/svg" class="lt" viewBox="0 ${above} ${WIDTH} ${height - above}" width="${WIDTH}" height="${height - above}" role="img" aria-labelledby="lt-title lt-desc">`,
-    `<title id="lt-title">${escapeXml(formatReportTitle(subject))}</title>`,
-    `<desc id="lt-desc">${escapeXml(CHART_MESSAGES.description(formatReportRange(subject), more))}</desc>`,
-    `<style>${buildStyleSheet(theme)}</style>`,
-    `<defs>${renderGradientDefinitions(lanes)}</defs>`,
-    `<rect width="${WIDTH}" height="${height}" class="lt-page"/>`,
-    above > 0
-      ? ''
-      : `<text x="20" y="30" class="lt-head lt-ink">${escapeXml(truncateToWidth(formatReportTitle(subject), WIDTH - 60, 18))}</text>`,
-    `<text x="20" y="50" class="lt-faint">${escapeXml(`${period}Times are UTC.${more}`)}</text>`,
-    ...body,
-  ].join('\n');
+  const description = escapeXml(CHART_MESSAGES.description(formatReportRange(subject), more));
+  const phoneBox = `0 ${TOP - 6} ${width} ${height - TOP}`;
+  const opening =
+    detail === 'phone'
+      ? [`<svg class="lt" viewBox="${phoneBox}" role="img" aria-label="${description}">`]
+      : [
+          `<svg xmlns="http://www.w3.org/2000/svg" class="lt" viewBox="0 ${above} ${WIDTH} ${height - above}" width="${WIDTH}" height="${height - above}" role="img" aria-labelledby="lt-title lt-desc">`,
+          `<title id="lt-title">${escapeXml(formatReportTitle(subject))}</title>`,
+          `<desc id="lt-desc">${description}</desc>`,
+          `<style>${buildStyleSheet(theme)}</style>`,
+          `<defs>${renderGradientDefinitions(lanes)}</defs>`,
+          `<rect width="${WIDTH}" height="${height}" class="lt-page"/>`,
+          above > 0
+            ? ''
+            : `<text x="20" y="30" class="lt-head lt-ink">${escapeXml(truncateToWidth(formatReportTitle(subject), WIDTH - 60, 18))}</text>`,
+          `<text x="20" y="50" class="lt-faint">${escapeXml(`${period}Times are UTC.${more}`)}</text>`,
+        ];
+  yield joinLines([...opening, ...renderGrid(frame, rows), ...rows.parts]);
+  if (detail === 'bare' || detail === 'phone') yield joinLines(renderRasterMarks(rows.drawn.map(rows.placeMark)));
+  else yield* renderEntries(rows.drawn, (ordered) => `${renderMark(rows.placeMark(ordered))}\n`);
+  yield joinLines([key.text, '</svg>']);
 }
 
 function formatOlderEntriesNotice({ entries }: ReportSubject, { from }: TimeRange): string {
@@ -119,6 +127,9 @@ function nameOf({ cluster, member }: Swimlane, subject: ReportSubject): string {
 
 interface Rows {
   readonly parts: readonly string[];
+  /** The entries that have a mark. */
+  readonly drawn: readonly OrderedEntry[];
+  readonly placeMark: (ordered: OrderedEntry) => Mark;
   /** The y coordinate at which the last swimlane ends. */
   readonly bottom: number;
 }
@@ -135,17 +146,15 @@ function renderRows(
   const outages = listVisibleOutages(subject, frame);
   let y = TOP;
   const laneKey = new Set(lanes.map(({ cluster, member }) => `${cluster ?? ''}/${member}`));
-  const keyOf = (entry: TimelineEntry, row: ChartRow): string => {
+  const keyOf = (entry: TimelineEntry): string => {
+    const { row } = getSymbol(entry, subject);
     if (row !== 'member') return row;
     const lane = `${entry.cluster ?? ''}/${entry.member ?? ''}`;
     return laneKey.has(lane) ? lane : 'run';
   };
-  const drawn = subject.entries.flatMap(({ entry }) => {
-    const { shape, row } = getSymbol(entry, subject);
-    const isMinor = row === 'log' || entry.happenedAt > frame.range.to;
-    return isMinor && detail !== 'whole' ? [] : { entry, shape, key: keyOf(entry, row) };
-  });
-  const used = new Set(drawn.map(({ key }) => key));
+  const isMinor = (entry: TimelineEntry): boolean => keyOf(entry) === 'log' || entry.happenedAt > frame.range.to;
+  const drawn = detail === 'whole' ? subject.entries : subject.entries.filter(({ entry }) => !isMinor(entry));
+  const used = new Set(drawn.map(({ entry }) => keyOf(entry)));
   const addTitledLanes = (label: keyof typeof titled): void => {
     for (const [index, lane] of titled[label].entries()) {
       if (index === 0) parts.push(renderRowLabel(frame, label, y + TITLED_LANE_HEIGHT / 2, 'lt-faint'));
@@ -180,14 +189,15 @@ function renderRows(
   }
   const shades = outages.map(({ from, to }) => renderShade(frame.x(from), frame.x(to), lanesTop - 4, y - gap + 4));
   addTitledLanes('instances');
-  const placed = drawn.map(({ entry, shape, key }) => {
-    const place = middle.get(key) ?? { y: TOP, height: 20 };
-    return { entry, shape, place: { x: frame.x(entry.happenedAt), ...place, isLane: laneKey.has(key) } };
-  });
-  const marks = detail === 'bare' || detail === 'phone' ? renderRasterMarks(placed) : placed.map(renderMark);
+  const placeMark = ({ entry }: OrderedEntry): Mark => {
+    const key = keyOf(entry);
+    const row = middle.get(key) ?? { y: TOP, height: 20 };
+    const place = { x: frame.x(entry.happenedAt), ...row, isLane: laneKey.has(key) };
+    return { entry, shape: getSymbol(entry, subject).shape, place };
+  };
   const incident = middle.get('incident');
   if (incident !== undefined) parts.push(renderMilestoneLabels(subject, frame, incident.y));
-  return { parts: [...shades, ...parts, ...bars, ...marks], bottom: y };
+  return { parts: [...shades, ...parts, ...bars], drawn, placeMark, bottom: y };
 }
 
 /** Lists the outages that overlap the chart, with their full duration even if they started before the visible range. */

@@ -70,7 +70,7 @@ export function listLegendSymbols(
   return [...found].map(([shape, label]) => ({ shape, label }));
 }
 
-interface Mark {
+export interface Mark {
   readonly entry: TimelineEntry;
   readonly shape: Shape;
   readonly place: MarkPosition;

@@ -89,8 +89,8 @@ export function renderMilestoneLabels(
 
 interface FlagGroup {
   readonly first: number;
-  readonly last: number;
-  readonly labels: readonly string[];
+  last: number;
+  readonly labels: string[];
 }
 
 /** Groups the flag marks of incident events that are too close together to fit a label between them. */
@@ -101,8 +101,12 @@ function groupFlags(subject: ReportSubject, x: Frame['x']): readonly FlagGroup[]
     const at = x(entry.happenedAt);
     const word = entry.kind.slice('incident-'.length);
     const group = groups.at(-1);
-    if (group === undefined || at - group.last > 16) groups.push({ first: at, last: at, labels: [word] });
-    else groups[groups.length - 1] = { ...group, last: at, labels: [...group.labels, word] };
+    if (group === undefined || at - group.last > 16) {
+      groups.push({ first: at, last: at, labels: [word] });
+    } else {
+      group.last = at;
+      group.labels.push(word);
+    }
   }
   return groups;
 }

@@ -7,7 +7,7 @@ import { computeEntryHash, GENESIS_HASH } from '../../../src/domain/timeline/tim
 import type { TimelineEntry } from '../../../src/domain/timeline/timeline.ts';
 import { NO_IMPACT, toInstanceGroup } from '../../../src/domain/cluster/impact.ts';
 import { formatImpact } from '../../../src/messages/impact.ts';
-import { renderHtmlReport } from '../../../src/report/html.ts';
+import { renderReport } from '../../../src/report/formats.ts';
 import { createReportSubject, type ReportSubject } from '../../../src/domain/incident/report-subject.ts';
 import { renderSvgReport } from '../../../src/report/svg/chart.ts';
 import {
@@ -79,7 +79,7 @@ export async function renderSample(subject: ReportSubject = sampleSubject()): Pr
     return result.value;
   };
   return {
-    html: renderHtmlReport(subject),
+    html: renderReport(subject, 'html'),
     svg: renderSvgReport(subject),
     light: await png('light'),
     dark: await png('dark'),

@@ -1,0 +1,65 @@
+/**
+ * Exports a timeline that is too long to hold in memory. The report is planned from outlines of its entries and runs,
+ * and their details are read again, a batch at a time, while the file is written.
+ */
+import type { ReportSubject } from '../../domain/incident/report-subject.ts';
+import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
+import type { StreamedFile } from '../../ports/chat.ts';
+import type { Store, TimelineQuery } from '../../ports/store.ts';
+import { buildReportFileName, RENDERERS, type TextFormat } from '../../report/formats.ts';
+import { createEntryOutliner, toRunOutline } from '../../report/outlines.ts';
+import { type Details, NO_DETAILS, type Rendering } from '../../report/rendering.ts';
+import { type ExportDeps, type ExportScope, loadReportSubject } from '../incident/timeline-export.ts';
+
+const PAGE_SIZE = 200;
+
+export async function loadOutline(
+  deps: ExportDeps,
+  scope: Omit<ExportScope, 'entries'>,
+  query: TimelineQuery,
+): Promise<ReportSubject> {
+  const { store } = deps;
+  const findRun: Store['findRun'] = async (id) => {
+    const run = await store.findRun(id);
+    return run && toRunOutline(run);
+  };
+  const entries = await listEntryOutlines(store, query);
+  return loadReportSubject({ ...deps, store: { ...store, findRun } }, { ...scope, entries });
+}
+
+async function listEntryOutlines(store: Store, query: TimelineQuery): Promise<readonly TimelineEntry[]> {
+  const toOutline = createEntryOutliner();
+  const pages: (readonly TimelineEntry[])[] = [];
+  let page = await store.listTimeline({ ...query, limit: PAGE_SIZE });
+  while (page[0] !== undefined) {
+    pages.push(page.map(toOutline));
+    page = await store.listTimeline({ ...query, until: page[0].sequence - 1, limit: PAGE_SIZE });
+  }
+  return pages.toReversed().flat();
+}
+
+export function streamExportFile(store: Store, outline: ReportSubject, format: TextFormat): StreamedFile {
+  return { name: buildReportFileName(outline, format), text: streamText(store, RENDERERS[format](outline)) };
+}
+
+async function* streamText(store: Store, rendering: Rendering): AsyncGenerator<string> {
+  let step = rendering.next();
+  while (!step.done) {
+    if (typeof step.value === 'string') yield step.value;
+    step = rendering.next(typeof step.value === 'string' ? NO_DETAILS : await loadDetails(store, step.value));
+  }
+}
+
+async function loadDetails(store: Store, outlines: Details): Promise<Details> {
+  const found = await store.listTimeline({ sequences: outlines.entries.map(({ sequence }) => sequence) });
+  const bySequence = new Map(found.map((entry) => [entry.sequence, entry]));
+  return {
+    entries: outlines.entries.map(({ sequence }) => requireKept(bySequence.get(sequence))),
+    runs: await Promise.all(outlines.runs.map(async ({ id }) => requireKept(await store.findRun(id)))),
+  };
+}
+
+function requireKept<Kept>(record: Kept | null | undefined): Kept {
+  if (record == null) throw new Error('part of the timeline was archived during the export');
+  return record;
+}
