@@ -46,6 +46,12 @@ describe('a timeline in every format', () => {
     expect(renderReport(aSubject([anEntry({ text: 'The rack in the Büro.' })]), 'csv')).toMatch(/^\ufeffsequence,/);
     expect(renderReport(aSubject([anEntry()]), 'csv')).toMatch(/^sequence,/);
   });
+
+  test('renders a CSV of 10 million characters, of which only the last row has one beyond ASCII', () => {
+    const entries = Array.from({ length: 5_000 }, (_, at) => anEntry({ sequence: at + 1, text: 'a'.repeat(2_000) }));
+    const csv = renderReport(aSubject([...entries, anEntry({ sequence: 5_001, text: '…' })]), 'csv');
+    expect([csv[0], csv.split('\r\n').length]).toEqual(['\ufeff', 5_003]);
+  });
 });
 
 describe('the JSON export', () => {

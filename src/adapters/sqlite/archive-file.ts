@@ -5,7 +5,8 @@
 import { createHash, type Hash } from 'node:crypto';
 import { closeSync, createReadStream, fsyncSync, openSync, writeSync } from 'node:fs';
 import { pipeline } from 'node:stream';
-import { createGunzip, gzipSync } from 'node:zlib';
+import { promisify } from 'node:util';
+import { createGunzip, gzip } from 'node:zlib';
 import type { Incident } from '../../domain/incident/incident.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { verifyChain, type ChainLink } from '../../domain/timeline/timeline-chain.ts';
@@ -31,22 +32,22 @@ type ArchiveLine =
   | { readonly incident: ArchivedIncident };
 
 export interface ArchiveFile {
-  add(lines: readonly ArchiveLine[]): void;
+  add(lines: readonly ArchiveLine[]): Promise<void>;
   /** Flushes the file to disk and returns its SHA-256. */
   finish(): string;
   close(): void;
 }
 
 /**
- * Creates an archive file for writing. Each batch of lines is compressed separately to keep the event loop responsive.
+ * Creates an archive file for writing. Each batch of lines is compressed separately, off the event loop.
  * Concatenated gzip members decompress as one stream (RFC 1952, section 2.2).
  */
 export function createArchiveFile(path: string): ArchiveFile {
   const descriptor = openSync(path, 'w', 0o600);
   const hash = createHash('sha256');
   return {
-    add(lines) {
-      const bytes = gzipSync(lines.map((line) => `${JSON.stringify(line)}\n`).join(''));
+    async add(lines) {
+      const bytes = await promisify(gzip)(lines.map((line) => `${JSON.stringify(line)}\n`).join(''));
       hash.update(bytes);
       for (let written = 0; written < bytes.length; ) written += writeSync(descriptor, bytes, written);
     },

@@ -23,6 +23,7 @@ import { ACTIVE_RUN_CONDITION, countRuns, saveArchivedCounts } from './runs.ts';
 import {
   readArchivedLink,
   findFirstEntry,
+  findHead,
   insertEntries,
   listEntriesBetween,
   markArchived,
@@ -62,7 +63,7 @@ interface ArchiveRange {
 }
 
 /** Target number of entries per archive, which keeps the delete transaction short. */
-const MAX_ENTRIES = 20_000;
+const MAX_ENTRIES = 2_000;
 const BATCH_SIZE = 500;
 
 export async function archiveTimeline(
@@ -81,6 +82,7 @@ export async function archiveTimeline(
     renameSync(tempPath, path);
     syncPath(dirname(path));
     const { last, sha256 } = written;
+    await setImmediate();
     const isDone = connection.commit(() => {
       // Abort if the range of entries to archive changed while the archive file was written, for example because a user
       // added a note to an old incident.
@@ -100,6 +102,8 @@ export async function archiveTimeline(
       deleteArchivedRows(connection, range, last);
       return true;
     });
+    // The caller goes on with the next archive.
+    await setImmediate();
     if (isDone) return { kind: 'archived', archived: { path, first: range.first, last: range.last } };
     rmSync(path, { force: true });
     return { kind: 'nothing' };
@@ -121,7 +125,7 @@ async function writeArchive(connection: Connection, path: string, range: Archive
     const after = connection.read(() => readArchivedLink(connection));
     const [end] = connection.read(() => listEntriesBetween(connection, range.last, range.last));
     const last = { sequence: range.last, hash: end?.hash ?? '' };
-    file.add([{ format: 'lockstep-archive', version: 1, after, last }]);
+    await file.add([{ format: 'lockstep-archive', version: 1, after, last }]);
     let link = after;
     while (link.sequence < range.last) {
       const until = Math.min(link.sequence + BATCH_SIZE, range.last);
@@ -129,19 +133,17 @@ async function writeArchive(connection: Connection, path: string, range: Archive
       const verdict = verifyChain(entries, link);
       if (verdict.kind === 'broken') return { kind: 'broken', sequence: verdict.sequence };
       if (verdict.entries !== until) return { kind: 'broken', sequence: verdict.entries + 1 };
-      file.add(entries.map((entry) => ({ entry })));
+      await file.add(entries.map((entry) => ({ entry })));
       link = { sequence: until, hash: verdict.head };
-      await setImmediate();
     }
     for (const id of range.runs) {
       const run = connection.read(() => findRunRow(connection, id));
-      if (run !== null) file.add([{ run }]);
-      await setImmediate();
+      if (run !== null) await file.add([{ run }]);
     }
     for (const id of range.incidents) {
       const incident = connection.read(() => findIncidentRow(connection, id));
       const record = connection.read(() => findMeta(connection, META_KEYS.incidentRecord(id))) ?? undefined;
-      if (incident !== null) file.add([{ incident: { ...incident, record } }]);
+      if (incident !== null) await file.add([{ incident: { ...incident, record } }]);
     }
     return { kind: 'written', last, sha256: file.finish() };
   } finally {
@@ -149,31 +151,27 @@ async function writeArchive(connection: Connection, path: string, range: Archive
   }
 }
 
-const OPEN_RUNS = `SELECT id FROM run WHERE ${ACTIVE_RUN_CONDITION}
-  OR COALESCE(ended_at, created_at) > ?`;
-const OPEN_INCIDENTS = `SELECT id FROM incident WHERE state <> 'resolved' OR resolved_at > ?`;
-
 /**
  * Given a cutoff sequence number for archiving, finds the first earlier entry that must stay in the database: its run
  * or incident is open, ended too recently, or has entries at or beyond the cutoff.
  */
-const FIRST_RETAINED_SQL = `SELECT MIN(sequence) AS sequence FROM timeline WHERE sequence < ? AND (
-  run IN (${OPEN_RUNS}) OR incident IN (${OPEN_INCIDENTS})
-  OR run IN (SELECT run FROM timeline WHERE sequence >= ? AND run IS NOT NULL)
-  OR incident IN (SELECT incident FROM timeline WHERE sequence >= ? AND incident IS NOT NULL))`;
+const FIRST_RETAINED_SQL = `SELECT MIN(sequence) AS sequence FROM timeline AS entry WHERE sequence < ? AND (
+  EXISTS (SELECT 1 FROM run WHERE id = entry.run AND (${ACTIVE_RUN_CONDITION} OR COALESCE(ended_at, created_at) > ?))
+  OR EXISTS (SELECT 1 FROM incident WHERE id = entry.incident AND (state <> 'resolved' OR resolved_at > ?))
+  OR EXISTS (SELECT 1 FROM timeline WHERE run = entry.run AND sequence >= ?)
+  OR EXISTS (SELECT 1 FROM timeline WHERE incident = entry.incident AND sequence >= ?))`;
 
 function findArchiveRange(connection: Connection, { before, due }: ArchiveRequest): ArchiveRange | null {
   const first = findFirstEntry(connection);
   if (first === null || first.recordedAt > due) return null;
-  const firstRecentSql = 'SELECT MIN(sequence) AS sequence FROM timeline WHERE recorded_at > ?';
-  const head = 'SELECT MAX(sequence) + 1 AS sequence FROM timeline';
-  const bound =
-    selectSequence(connection, firstRecentSql, before) ?? selectSequence(connection, head) ?? first.sequence;
+  const firstRecentSql = 'SELECT MIN(sequence) AS sequence FROM timeline WHERE sequence < ? AND recorded_at > ?';
+  const afterHead = (findHead(connection) ?? first).sequence + 1;
   for (let maxEntries = MAX_ENTRIES; ; maxEntries *= 2) {
-    const wanted = Math.min(bound, first.sequence + maxEntries);
+    const limit = Math.min(afterHead, first.sequence + maxEntries);
+    const wanted = selectSequence(connection, firstRecentSql, limit, before) ?? limit;
     const end = findSafeBoundary(connection, wanted, before);
     if (end > first.sequence) return loadArchiveRange(connection, first.sequence, end - 1);
-    if (wanted === bound) return null;
+    if (wanted < limit || limit === afterHead) return null;
   }
 }
 
@@ -195,7 +193,7 @@ function findSafeBoundary(connection: Connection, wanted: number, before: number
 
 function loadArchiveRange(connection: Connection, first: number, last: number): ArchiveRange {
   const idsIn = (column: 'run' | 'incident'): string =>
-    `SELECT DISTINCT ${column} AS id FROM timeline WHERE sequence <= ? AND ${column} IS NOT NULL ORDER BY 1`;
+    `SELECT DISTINCT +${column} AS id FROM timeline WHERE sequence <= ? AND +${column} IS NOT NULL ORDER BY 1`;
   const runs = connection.select<{ readonly id: RunId }>(idsIn('run')).all(last);
   const incidents = connection.select<{ readonly id: IncidentId }>(idsIn('incident')).all(last);
   return { first, last, runs: runs.map(({ id }) => id), incidents: incidents.map(({ id }) => id) };

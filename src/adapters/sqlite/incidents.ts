@@ -98,7 +98,7 @@ export function openOrJoinIncident(connection: Connection, request: OpenIncident
   const addCards = ({ id }: Incident): void => {
     for (const card of [request.card, ...(request.mirrors ?? [])]) addIncidentCard(connection, id, card);
   };
-  const newest = 'WHERE cluster = ? ORDER BY resolved_at DESC, ordinal DESC LIMIT 1';
+  const newest = 'WHERE cluster = ? AND resolved_at IS NOT NULL ORDER BY resolved_at DESC, ordinal DESC LIMIT 1';
   const last = selectIncidents(connection, newest, wanted.cluster)[0] ?? null;
   const assignment = matchIncident(wanted, { open: findOpenIncidentRow(connection, wanted.cluster), last }, graceMs);
   if (assignment.kind !== 'new') addCards(assignment.incident);

@@ -312,12 +312,13 @@ const ADD_HISTORY_INDEXES = `
 CREATE INDEX timeline_by_cluster ON timeline (cluster);
 CREATE INDEX timeline_by_kind ON timeline (cluster, kind);
 CREATE INDEX timeline_by_time ON timeline (happened_at);
+CREATE INDEX timeline_referring ON timeline (sequence) WHERE corrects IS NOT NULL OR includes IS NOT NULL;
 DROP INDEX run_by_cluster;
 CREATE INDEX run_by_cluster ON run (cluster, created_at, ordinal, id, strategy, state, incident, expires_at, ended_at);
 CREATE INDEX run_by_start ON run (cluster, started_at, ordinal);
 CREATE INDEX run_by_state ON run (state, cluster, created_at, ordinal, strategy);
-CREATE INDEX incident_by_state ON incident (state, cluster, opened_at);
-CREATE INDEX incident_by_end ON incident (cluster, resolved_at);
+CREATE INDEX incident_by_state ON incident (state, cluster, opened_at, ordinal);
+CREATE INDEX incident_by_end ON incident (cluster, resolved_at) WHERE resolved_at IS NOT NULL;
 `;
 
 /**

@@ -46,7 +46,10 @@ export function listRuns(connection: Connection, query: Parameters<Store['listRu
     [`state IN ${LIST}`, query.states],
     ['started_at IS NOT NULL', query.order],
   ]);
-  const tail = `${where} ORDER BY ${query.order === 'start' ? 'started_at' : 'created_at'} DESC, ordinal DESC LIMIT ?`;
+  const order = `${query.order === 'start' ? 'started_at' : 'created_at'} DESC, ordinal DESC`;
+  // Few runs are in most states. The plus sign keeps SQLite from searching all runs for them in the wanted order.
+  const newest = `SELECT ordinal FROM run ${where} ORDER BY ${query.states === undefined ? '' : '+'}${order} LIMIT ?`;
+  const tail = `WHERE ordinal IN (${newest}) ORDER BY ${order}`;
   return selectRuns(connection, tail, ...values, query.limit ?? -1);
 }
 

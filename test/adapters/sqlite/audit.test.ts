@@ -48,7 +48,13 @@ function tamper(sql: string): void {
   db.close();
 }
 
-const runAudit = () => withStore((store) => ({ audit: store.auditVerify(), head: store.checkHead() }));
+/** Both ways of verifying must come to the same verdict. */
+const runAudit = () =>
+  withStore(async (store) => {
+    const audit = store.auditVerify();
+    expect(await store.auditVerifyInBackground()).toEqual(audit);
+    return { audit, head: store.checkHead() };
+  });
 
 describe('the hash chain', () => {
   test('verifies after normal use and accepts any of its own hashes as the expected hash', async () => {
@@ -82,6 +88,26 @@ describe('the hash chain', () => {
   ])('detects %s and reports the affected entry', async (_what, sql, sequence, reason) => {
     tamper(sql);
     expect((await runAudit()).audit).toEqual({ ok: false, sequence, reason });
+  });
+
+  test('detects an index that lacks an entry', async () => {
+    const db = openDatabase(file('lockstep.db')).unsafeMode();
+    db.exec(`PRAGMA writable_schema = ON;
+      UPDATE sqlite_schema SET sql = replace(sql, '(happened_at)', '(sequence)') WHERE name = 'timeline_by_time'`);
+    db.close();
+    expect((await runAudit()).audit).toEqual({ ok: false, sequence: 0, reason: 'damaged' });
+  });
+
+  test('is verified in the background as it was at the start, while the store appends and archives', async () => {
+    const store = open();
+    const entries = Array.from({ length: 2_000 }, () => anEntry('more'));
+    await store.appendTimeline(entries, T0);
+    const head = await store.timelineHead();
+    const verdict = store.auditVerifyInBackground();
+    expect(store.auditVerifyInBackground()).toBe(verdict);
+    await store.appendTimeline([anEntry('late')], T0);
+    expect(await store.archive({ before: T0, due: T0, now: T0 })).toMatchObject({ kind: 'archived' });
+    expect(await verdict).toEqual({ ok: true, head });
   });
 
   test('passes verification if it was rewritten consistently, but does not match the recorded head', async () => {
