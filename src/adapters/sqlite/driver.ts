@@ -60,8 +60,8 @@ export async function runPragmaInThread(path: string, pragma: string): Promise<u
   const { Worker } = await import('node:worker_threads');
   const workerData = { driver: findDriver(createRequire(import.meta.url)), path, pragma };
   const worker = new Worker(PRAGMA_PROGRAM, { eval: true, execArgv: [], workerData });
-  const [value]: readonly unknown[] = await once(worker, 'message');
-  return value;
+  const message: readonly unknown[] = await once(worker, 'message');
+  return message[0];
 }
 
 export function isSqliteError(error: unknown): error is InstanceType<BetterSqlite.SqliteError> {
