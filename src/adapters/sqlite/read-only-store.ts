@@ -32,6 +32,8 @@ export function openReadOnlyStore(dataDir: string, clock: Pick<Clock, 'nowMs'>):
     if (!isCurrentFormat(raw)) raw = migrateCopy(raw);
     raw.pragma('trusted_schema = OFF');
     raw.pragma('query_only = ON');
+    // A query reads most pages only once. The driver's default would let an export fill 16 MB with them.
+    raw.pragma('cache_size = -2000');
     return ok(assembleStore(wrapDatabase(raw, dataDir), clock));
   } catch (error) {
     raw?.close();
