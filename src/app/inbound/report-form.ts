@@ -16,7 +16,7 @@ import type { CommandContext } from '../context/command-context.ts';
 import type { AppDeps } from '../context/deps.ts';
 import { replyWithProblem } from '../context/error-replies.ts';
 import { findRoleRefusal } from '../context/role-checks.ts';
-import { listVisibleIncidents } from '../incident/choose-incident.ts';
+import { findVisibleIncident, listVisibleIncidents } from '../incident/choose-incident.ts';
 import { listLengthErrors, loadWriteUp, refuseReportEdit, saveReport } from '../incident/edit-report.ts';
 import { formatEditReportLine } from '../incident/incident-actions.ts';
 import type { ExportDeps } from '../incident/timeline-export.ts';
@@ -112,8 +112,8 @@ export async function submitReportForm(ctx: CommandContext, submission: TextForm
   const parsed = parseSubmission(submission);
   // Names are looked up first, so that the incident is current when it is saved.
   const texts = await prepareTexts(ctx, parsed?.changed ?? {});
-  const incident = (await listVisibleIncidents(ctx)).find(({ id }) => id === parsed?.incident);
-  if (parsed === null || incident === undefined) {
+  const incident = await findVisibleIncident(ctx, parsed?.incident ?? null);
+  if (parsed === null || incident === null) {
     const next = unprefixedCommand('incident list');
     return replyWithProblem(ctx, { code: 'unknown-incident', text: REPORT_FORM.expired(), next });
   }
