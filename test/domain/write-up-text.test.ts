@@ -9,6 +9,7 @@ test.each([
   ['•Test the UPS – @ada.l', 'Test the UPS', 'ada.l'],
   ['* [ ] @Ada Lovelace: Test the UPS', 'Test the UPS', 'Ada Lovelace'],
   ['@ada test this: the UPS', 'test this: the UPS', 'ada'],
+  ['Test the UPS (@Ada, @Ben)', 'Test the UPS', 'Ada, Ben'],
   ['@Zoë: Test the UPS', 'Test the UPS', 'Zoë'],
   ['Ada: ask the vendor (@Ben)', 'Ada: ask the vendor', 'Ben'],
 ])('%s has an owner', (line, text, owner) => {

@@ -67,7 +67,7 @@ function parseFollowUp(line: string): FollowUp {
   for (const pattern of OWNER_PATTERNS) {
     const groups = pattern.exec(line)?.groups;
     const text = stripListMarkers(groups?.['text'] ?? '');
-    if (text !== '') return { text, owner: groups?.['owner']?.trim() ?? null };
+    if (text !== '') return { text, owner: groups?.['owner']?.trim().replace(/(?<=[\s,])@+(?=\p{L})/gu, '') ?? null };
   }
   return { text: line, owner: null };
 }

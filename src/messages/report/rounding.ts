@@ -5,6 +5,9 @@ import { formatDuration, isoTime } from '../../text/time.ts';
 /** One figure stands for a range that reaches no further than this to either side of its middle. */
 const MAX_ERROR_MS = MINUTE_MS;
 
+/** In a shorter time, being a minute off would make a figure wrong. */
+const SHORT_MS = 10 * MINUTE_MS;
+
 /** A probe takes some seconds, which are added to the interval between two of them. */
 const PROBE_MS = 10_000;
 
@@ -20,7 +23,7 @@ export function isSameLength(one: DurationRange, other: DurationRange): boolean 
   return formatRoundedRange(one) === formatRoundedRange(other);
 }
 
-/** Whether one rounded figure can stand for the range. */
+/** Whether the probes saw both ends to about a minute. */
 export function isNarrow({ least, most }: DurationRange): boolean {
   const error = (most - least) / 2;
   return most < MINUTE_MS || (error <= MAX_ERROR_MS + PROBE_MS && error <= least);
@@ -33,16 +36,22 @@ function formatWhole(ms: number, round: (value: number) => number): string {
 }
 
 /**
- * Returns `about 4 min`, `less than a minute`, `at least 4 min`, `at most 4 min` or `between 4 min and 9 min`. Bounds are
- * rounded outward. Returns null if the range says nothing: it has no upper bound, and its lower one is under a minute.
+ * Returns `about 4 min`, `3 to 4 min`, `less than a minute`, `at least 4 min`, `at most 4 min` or `between 4 min and 9 min`.
+ * The last three are rounded outward. Returns null if the range says nothing: it has no upper bound, and its lower one is under a minute.
  */
 export function formatRoundedRange(range: DurationRange): string | null {
   const { least, most } = range;
   if (most === Infinity) return least < MINUTE_MS ? null : `at least ${formatWhole(least, Math.floor)}`;
   if (most < MINUTE_MS) return 'less than a minute';
-  if (isNarrow(range)) return `about ${formatWhole((least + most) / 2, Math.round)}`;
+  if (isNarrow(range)) return formatNarrowRange(range);
   if (least < MINUTE_MS) return `at most ${formatWhole(most, Math.ceil)}`;
   return `between ${formatWhole(least, Math.floor)} and ${formatWhole(most, Math.ceil)}`;
+}
+
+function formatNarrowRange({ least, most }: DurationRange): string {
+  const [from, to] = [Math.max(1, Math.round(least / MINUTE_MS)), Math.round(most / MINUTE_MS)];
+  const isOneFigure = from === to || most >= SHORT_MS;
+  return isOneFigure ? `about ${formatWhole((least + most) / 2, Math.round)}` : `${from} to ${to} min`;
 }
 
 export function formatRoundedDuration(ms: number): string {

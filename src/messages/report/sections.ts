@@ -100,11 +100,18 @@ export function buildReportImpact(subject: ReportSubject): Impact {
       out: lane.segments.every(({ state }) => state === 'unknown')
         ? 'not observed'
         : formatMemberDowntime(subject, lane),
-      states: lane.segments
-        .map(({ state, from }) => `${STATE_LABELS[state]} ${formatTimestamp(from, subject)}`)
-        .join(' → '),
+      states: formatStateHistory(subject, lane),
     })),
   };
+}
+
+/** The state before the period has the time of the last probe that saw it, if that is earlier. */
+function formatStateHistory(subject: ReportSubject, { segments }: Swimlane): string {
+  const states = segments.map(({ state, from }, index) => {
+    const seenAt = index === 0 ? Math.min(from, segments[1]?.earliest ?? from) : from;
+    return `${STATE_LABELS[state]} ${formatTimestamp(seenAt, subject)}`;
+  });
+  return states.join(' → ');
 }
 
 function formatMemberDowntime({ gaps }: ReportSubject, lane: Swimlane): string {

@@ -76,7 +76,9 @@ function listInstanceEffect(subject: ReportSubject): readonly string[] {
   if (count > 0) return [`${plural(count, 'instance')} ${inflect(count, 'was', 'were')} down`];
   if (listStorageFailures(subject).length > 0) return ["the instances' storage had a fault"];
   const haveRun = downtimes.length > 0 && downtimes.every(({ condition }) => condition === 'unmanaged');
-  return haveRun && unlisted.length === 0 ? ['the instances kept running'] : [];
+  if (!haveRun || unlisted.length > 0) return [];
+  const wasCutOff = subject.record.problems.some(({ host }) => host === 'kept-running');
+  return [`the instances kept running${wasCutOff ? ', although users may have been unable to reach some' : ''}`];
 }
 
 function formatRepair(run: Run): string {
