@@ -173,7 +173,6 @@ const SDK_MODULES: Readonly<Record<string, readonly string[]>> = {
   yaml: ['config'],
   'prom-client': ['adapters/metrics'],
   '@resvg/': ['adapters/image'],
-  'dejavu-fonts-ttf': ['adapters/image'],
 };
 
 const NONDETERMINISM =

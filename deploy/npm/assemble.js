@@ -1,8 +1,9 @@
 /**
  * Completes the build after the compiler has run. It copies the shell files, which the compiler ignores, into `dist`
- * and assembles those of the member program into `dist/lockstep-member`.
+ * and assembles those of the member program into `dist/lockstep-member`. It also copies the fonts of the PNG renderer.
  */
 import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { basename } from 'node:path';
 
 const ROOT = new URL('../../', import.meta.url);
 
@@ -14,3 +15,8 @@ for (const path of ['src/lxd/member', 'src/cli/member-setup/install.sh']) {
 const { buildInstalledProgram } = await import(new URL('dist/src/lxd/program.js', ROOT).href);
 const { version } = JSON.parse(readFileSync(new URL('package.json', ROOT), 'utf8'));
 writeFileSync(new URL('dist/lockstep-member', ROOT), buildInstalledProgram({ version }), { mode: 0o755 });
+
+// The package has 22 fonts and 12 MB, so it is only a development dependency.
+for (const path of ['ttf/DejaVuSans.ttf', 'ttf/DejaVuSans-Bold.ttf', 'LICENSE']) {
+  cpSync(new URL(import.meta.resolve(`dejavu-fonts-ttf/${path}`)), new URL(`dist/fonts/${basename(path)}`, ROOT));
+}

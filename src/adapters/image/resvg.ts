@@ -1,6 +1,6 @@
 /**
  * Renders SVG to PNG with resvg, off the main thread. Uses two bundled DejaVu fonts and no system fonts, so that images
- * look the same on every host. resvg is loaded on first use.
+ * look the same on every host. The build copies them to `dist/fonts`. resvg is loaded on first use.
  */
 import { createRequire } from 'node:module';
 import { getErrorMessage } from '../../domain/common/errors.ts';
@@ -20,10 +20,7 @@ export function createImageRenderer(): ImageRenderer {
         const image = await renderAsync(svg, {
           font: {
             loadSystemFonts: false,
-            fontFiles: [
-              require.resolve('dejavu-fonts-ttf/ttf/DejaVuSans.ttf'),
-              require.resolve('dejavu-fonts-ttf/ttf/DejaVuSans-Bold.ttf'),
-            ],
+            fontFiles: [require.resolve('#fonts/DejaVuSans.ttf'), require.resolve('#fonts/DejaVuSans-Bold.ttf')],
             defaultFontFamily: FONT_FAMILY,
             sansSerifFamily: FONT_FAMILY,
           },
