@@ -3,7 +3,7 @@
  * warnings. Each rule checks whichever values are valid, regardless of other errors, so that all problems are reported
  * at once.
  */
-import { isIP } from 'node:net';
+import { isIPv4, isIPv6 } from 'node:net';
 import { CLUSTER_NAME_PATTERN } from '../domain/common/ids.ts';
 import { CHATS, limitMentions, MAX_MENTIONS } from '../domain/common/person.ts';
 import { quoteForError } from '../domain/common/quoting.ts';
@@ -135,7 +135,8 @@ function listUniqueValues(member: Field, cluster: Field): readonly DuplicateMemb
 
 function warnAboutLikelyTypos(context: ParseContext, member: Field): void {
   const shorthand = tryParseField(member, MEMBER_SHORTHAND)?.host ?? '';
-  if (isIP(shorthand) !== 0) {
+  // Compiling the pattern of IPv6 would cost every command 5 ms.
+  if (shorthand.includes(':') ? isIPv6(shorthand) : isIPv4(shorthand)) {
     reportWarning(context, member, {
       text: `The address ${shorthand} is also used as the member's name.`,
       next: `Write {name: NAME, host: "${shorthand}"}, with the name shown by "lxc cluster list".`,

@@ -51,7 +51,7 @@ const NUMERIC_ADDRESS = /^(?:0x[\da-f]+|\d+)(?:\.(?:0x[\da-f]+|\d+))*\.?$/i;
 export function parseHost(text: string): Result<string, Hint> {
   const unbracketed = /^\[(.*)\]$/.exec(text)?.[1] ?? text;
   if (NUMERIC_ADDRESS.test(text) && !/^(?:0|[1-9]\d*)$/.test(text)) return parseIpv4(text.replace(/\.$/, ''));
-  if (isIPv6(unbracketed) || (unbracketed === text && HOST_NAME.test(text))) return ok(unbracketed);
+  if ((unbracketed === text && HOST_NAME.test(text)) || isIPv6(unbracketed)) return ok(unbracketed);
   const apiHost = findLxdApiHost(text);
   if (apiHost !== null) {
     return err({

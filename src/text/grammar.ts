@@ -111,7 +111,8 @@ export function truncateSentences(text: string, maxLength: number): string {
     .toWellFormed()} …`;
 }
 
-const SENTENCE_SEGMENTER = new Intl.Segmenter('en', { granularity: 'sentence' });
+/** Created on first use, because a process's first segmenter takes about 10 ms. */
+let sentenceSegmenter: Intl.Segmenter | undefined;
 
 /**
  * The segmenter does not split before a lowercase word, but a sentence can start with a member name such as `m1`. An
@@ -123,7 +124,8 @@ const BEFORE_LOWERCASE_SENTENCE = /(?<=[^.\s]\.)(?<!\b(?:e\.g|i\.e|etc|vs|approx
 export function splitSentences(text: string): readonly string[] {
   const masked = text.replace(/“[^“”]*”/g, (quote) => quote.replace(/[!?]|\.(?= )/g, ','));
   let end = 0;
-  return [...SENTENCE_SEGMENTER.segment(masked)]
+  sentenceSegmenter ??= new Intl.Segmenter('en', { granularity: 'sentence' });
+  return [...sentenceSegmenter.segment(masked)]
     .flatMap(({ segment }) => segment.trim().split(BEFORE_LOWERCASE_SENTENCE))
     .filter((sentence) => sentence !== '')
     .map((sentence) => {

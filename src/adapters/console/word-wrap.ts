@@ -49,13 +49,16 @@ export function wrap(text: string, width: number, canSplit: (word: string) => bo
   return lines.map((each) => each.replaceAll(NO_BREAK, ' '));
 }
 
-const GRAPHEMES = new Intl.Segmenter('en', { granularity: 'grapheme' });
+/** Created on first use, because a process's first segmenter takes about 10 ms. */
+let graphemes: Intl.Segmenter | undefined;
 
 /** Splits text into pieces of at most `width` columns, never inside a grapheme cluster. */
 function splitAtWidth(text: string, width: number): readonly string[] {
+  if (displayWidth(text) <= width) return [text];
+  graphemes ??= new Intl.Segmenter('en', { granularity: 'grapheme' });
   const pieces: string[] = [];
   let piece = '';
-  for (const { segment } of GRAPHEMES.segment(text)) {
+  for (const { segment } of graphemes.segment(text)) {
     if (piece !== '' && displayWidth(piece + segment) > width) {
       pieces.push(piece);
       piece = '';

@@ -28,22 +28,21 @@ export interface InstanceFilter {
   readonly state: InstanceState | null;
 }
 
-const BY_NAME = new Intl.Collator('en', { numeric: true });
-
 /** Returns the instances that may be affected by an outage first, and then all others by member, project and name. */
 export function listInstances(
   observation: ClusterObservation,
   records: readonly InstanceRecord[],
   filter: InstanceFilter,
 ): readonly ListedInstance[] {
+  const byName = new Intl.Collator('en', { numeric: true });
   return mergeWithProcesses(observation, records)
     .filter((instance) => matches(instance, filter))
     .toSorted(
       (a, b) =>
         Number(isAffected(b)) - Number(isAffected(a)) ||
-        BY_NAME.compare(a.member, b.member) ||
-        BY_NAME.compare(a.project, b.project) ||
-        BY_NAME.compare(a.name, b.name),
+        byName.compare(a.member, b.member) ||
+        byName.compare(a.project, b.project) ||
+        byName.compare(a.name, b.name),
     );
 }
 

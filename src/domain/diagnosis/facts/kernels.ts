@@ -4,7 +4,8 @@ import type { InstalledKernel } from '../../observation/boot-facts.ts';
 import type { MemberObservation } from '../../observation/observation.ts';
 
 function compareVersions(a: string, b: string): number {
-  return a.localeCompare(b, 'en', { numeric: true });
+  // A process's first comparison takes 10 ms, and most hosts run their newest kernel.
+  return a === b ? 0 : a.localeCompare(b, 'en', { numeric: true });
 }
 
 function findNewest(kernels: readonly InstalledKernel[]): InstalledKernel | undefined {
@@ -21,7 +22,7 @@ export function findPendingKernel(observation: MemberObservation): InstalledKern
   const pending = kernels.installed.filter(({ version, installedAt }) =>
     uptimeMs === undefined
       ? compareVersions(version, kernels.running) > 0
-      : compareVersions(version, kernels.running) >= 0 && installedAt > getMemberTime(observation) - uptimeMs,
+      : installedAt > getMemberTime(observation) - uptimeMs && compareVersions(version, kernels.running) >= 0,
   );
   return findNewest(pending);
 }
