@@ -1,6 +1,7 @@
 /**
  * Completes the build after the compiler has run. It copies the shell files, which the compiler ignores, into `dist`
- * and assembles those of the member program into `dist/lockstep-member`. It also copies the fonts of the PNG renderer.
+ * and assembles those of the member program into `dist/lockstep-member`. It also copies the fonts of the PNG renderer,
+ * and replaces the shell's catalog of commands with its values.
  */
 import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename } from 'node:path';
@@ -20,3 +21,7 @@ writeFileSync(new URL('dist/lockstep-member', ROOT), buildInstalledProgram({ ver
 for (const path of ['ttf/DejaVuSans.ttf', 'ttf/DejaVuSans-Bold.ttf', 'LICENSE']) {
   cpSync(new URL(import.meta.resolve(`dejavu-fonts-ttf/${path}`)), new URL(`dist/fonts/${basename(path)}`, ROOT));
 }
+
+const catalog = new URL('dist/src/cli/help/catalog.js', ROOT);
+const constants = Object.entries(await import(catalog.href));
+writeFileSync(catalog, constants.map(([name, value]) => `export const ${name} = ${JSON.stringify(value)};\n`).join(''));

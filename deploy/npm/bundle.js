@@ -4,8 +4,8 @@
  */
 import { hash } from 'node:crypto';
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { join, relative } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { basename, dirname, join, relative } from 'node:path';
+import { fileURLToPath, pathToFileURL } from 'node:url';
 import { build } from 'esbuild';
 
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
@@ -19,21 +19,21 @@ const CHUNKS = PROGRAMS.length > 0 ? FOLDER : join(FOLDER, 'chunks');
  */
 const BUNDLED_PACKAGES = ['yaml', 'zod'];
 /** `status` needs these too, and a CommonJS script cannot load the first two on every supported Node.js. */
-const QUERY_PACKAGES = ['fast-string-width', 'p-limit', 'node-ssh', 'ssh2'];
+const SCRIPT_PACKAGES = ['fast-string-width', 'p-limit', 'node-ssh', 'ssh2'];
 const { dependencies, optionalDependencies } = JSON.parse(readFileSync(`${ROOT}package.json`, 'utf8'));
 
 /** Keeps `import.meta.url` pointing at each module's own compiled file, next to which it looks for other files. */
-const keepModuleUrls = {
+const keepModuleUrls = (folder) => ({
   name: 'keep-module-urls',
   setup(bundler) {
     bundler.onLoad({ filter: /\.[jt]s$/ }, ({ path }) => {
       const isSource = path.endsWith('.ts');
       const compiled = isSource ? join(ROOT, 'dist', relative(ROOT, path)).replace(/ts$/, 'js') : path;
-      const url = `new URL(${JSON.stringify(relative(CHUNKS, compiled))}, import.meta.url).href`;
+      const url = `new URL(${JSON.stringify(relative(folder, compiled))}, import.meta.url).href`;
       return { contents: readFileSync(path, 'utf8').replaceAll('import.meta.url', url), loader: isSource ? 'ts' : 'js' };
     });
   },
-};
+});
 
 const listExternal = (bundled) =>
   Object.keys({ ...dependencies, ...optionalDependencies }).filter((name) => !bundled.includes(name));
@@ -55,7 +55,7 @@ async function bundle(entryPoints) {
     banner: {
       js: "import { createRequire as bundleRequire } from 'node:module';\nconst require = bundleRequire(import.meta.url);",
     },
-    plugins: [keepModuleUrls],
+    plugins: [keepModuleUrls(CHUNKS)],
     logLevel: 'warning',
   });
 }
@@ -72,38 +72,64 @@ const keepNativeModules = {
 };
 
 /**
- * `status` and the other read-only commands are one CommonJS script, whose bytecode `src/cli/query/compile-cache.ts` can keep.
- * A module in it is still evaluated only when it is first needed.
+ * Node.js reads ASCII several times faster than UTF-8, and V8 keeps it in half the memory. esbuild escapes every other
+ * character except in comments, regular expressions and tagged templates, of which the last must therefore be lowered.
  */
-async function bundleQueries() {
-  const [entry, script] = [join(FOLDER, 'query/query-command.js'), join(FOLDER, 'query/queries.cjs')];
-  await build({
+function escapeNonAscii(code) {
+  return code.replaceAll(/[\u0080-\uffff]/g, (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`);
+}
+
+/**
+ * Makes a command one CommonJS script, whose bytecode `src/cli/shared/compile-cache.ts` can keep. A module in it is still
+ * evaluated only when it is first needed. `sideEffects` in package.json drops every module whose exports it does not use.
+ */
+async function bundleScript(entry) {
+  const script = entry.replace(/js$/, 'cjs');
+  const names = Object.keys(await import(pathToFileURL(entry).href));
+  const { outputFiles } = await build({
     entryPoints: [entry],
-    outfile: script,
+    write: false,
     bundle: true,
     format: 'cjs',
     platform: 'node',
     mainFields: ['module', 'main'],
-    external: [...listExternal([...BUNDLED_PACKAGES, ...QUERY_PACKAGES]), 'cpu-features'],
+    external: [...listExternal([...BUNDLED_PACKAGES, ...SCRIPT_PACKAGES]), 'cpu-features'],
     define: { 'import.meta.url': 'bundleUrl' },
-    supported: { 'dynamic-import': false },
-    plugins: [keepModuleUrls, keepNativeModules],
+    // V8 checks the Unicode properties in a regular expression literal while it parses, even if the code never runs.
+    supported: { 'dynamic-import': false, 'template-literal': false, 'regexp-unicode-property-escapes': false },
+    plugins: [keepModuleUrls(CHUNKS), keepNativeModules],
     logLevel: 'warning',
   });
-  const loader = `import { loadBundle } from './compile-cache.js';
+  const source = `((module, require, __dirname, bundleUrl, saveCache) => {${escapeNonAscii(outputFiles[0].text)}\n})`;
+  const loader = `import { loadBundle } from '../shared/compile-cache.js';
 
-const bundle = loadBundle(new URL('queries.cjs', import.meta.url), '${hash('sha256', readFileSync(script))}');
+const script = new URL('${basename(script)}', import.meta.url);
 
-export const { runStatus } = bundle.exports;
-
-export async function queryCommand(name, args) {
-  const exitCode = await bundle.exports.queryCommand(name, args);
-  // With code 3, it may have ended before most of its code was compiled.
-  if (name === 'status' && exitCode !== 3) bundle.saveCache();
-  return exitCode;
-}
+export const { ${names.join(', ')} } = loadBundle(script, '${hash('sha256', source)}');
 `;
+  writeFileSync(script, source);
   writeFileSync(entry, loader);
+}
+
+const keepDynamicImports = {
+  name: 'keep-dynamic-imports',
+  setup(bundler) {
+    bundler.onResolve({ filter: /^\./ }, ({ kind }) => (kind === 'dynamic-import' ? { external: true } : null));
+  },
+};
+
+/** Every command starts with the entry point, which then loads only that command. */
+async function bundleEntryPoint(entry) {
+  await build({
+    entryPoints: [entry],
+    outfile: entry,
+    allowOverwrite: true,
+    bundle: true,
+    format: 'esm',
+    platform: 'node',
+    plugins: [keepModuleUrls(dirname(entry)), keepDynamicImports],
+    logLevel: 'warning',
+  });
 }
 
 const COMMANDS = [
@@ -111,15 +137,17 @@ const COMMANDS = [
   'console/console',
   'console/demo',
   'console/rehearsal',
-  'console/service',
-  'help/completion',
-  'help/help',
   'init/init',
   'service/start',
 ];
+/** These are so short that loading their code is most of their time. */
+const SCRIPT_COMMANDS = ['console/service', 'help/completion', 'help/help', 'query/query'];
+
+const toPath = (command) => join(FOLDER, `${command}-command.js`);
 
 if (PROGRAMS.length > 0) await bundle(PROGRAMS);
 else {
-  await bundle(COMMANDS.map((name) => join(FOLDER, `${name}-command.js`)));
-  await bundleQueries();
+  await bundle(COMMANDS.map(toPath));
+  for (const command of SCRIPT_COMMANDS) await bundleScript(toPath(command));
+  await bundleEntryPoint(`${FOLDER}.js`);
 }

@@ -9,6 +9,8 @@ export interface SynonymMatch {
   readonly length: number;
 }
 
+type NamedCommand = Pick<Command, 'name' | 'synonyms'>;
+
 const MAX_PHRASE_WORDS = 8;
 
 interface Synonym {
@@ -18,9 +20,9 @@ interface Synonym {
 }
 
 /** One line is compared with every synonym many times, so each phrase is normalized only once. */
-const SYNONYMS = new WeakMap<Command, readonly Synonym[]>();
+const SYNONYMS = new WeakMap<NamedCommand, readonly Synonym[]>();
 
-function listSynonyms(command: Command): readonly Synonym[] {
+function listSynonyms(command: NamedCommand): readonly Synonym[] {
   const synonyms =
     SYNONYMS.get(command) ??
     (command.synonyms ?? []).map((synonym) => {
@@ -32,7 +34,7 @@ function listSynonyms(command: Command): readonly Synonym[] {
 }
 
 /** Returns the longest synonym at the start of `line`, or null. Case and punctuation are ignored. */
-export function findSynonym(line: readonly string[], commands: readonly Command[]): SynonymMatch | null {
+export function findSynonym(line: readonly string[], commands: readonly NamedCommand[]): SynonymMatch | null {
   const typed = line.slice(0, MAX_PHRASE_WORDS).map(normalizeWord);
   const matches = commands
     .flatMap(listSynonyms)

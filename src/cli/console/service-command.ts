@@ -20,6 +20,7 @@ import { raceWithAbort } from '../../ports/abortable.ts';
 import type { Address, ChatPort, DeliveryResult, RenderedMessage } from '../../ports/chat.ts';
 import { reportLostOutput } from './console-terminal.ts';
 import { acceptName } from './user-name.ts';
+import { keepCompiledCode } from '../shared/compiled-code.ts';
 import { readVersion } from '../shared/installation.ts';
 import { formatJsonReport, toReportError, type ReportError } from '../query/query-report.ts';
 import {
@@ -90,6 +91,7 @@ async function execute(command: ServiceCommand, args: readonly string[], isJson:
     return { ...outcome, exitCode: reportLostOutput(output) ? 1 : exitCode };
   } finally {
     service.value.disconnect();
+    keepCompiledCode();
   }
 }
 

@@ -9,7 +9,9 @@ import { stripQuotes } from '../../domain/common/quoting.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import { ARGUMENT_ERRORS } from '../../messages/cli/arguments.ts';
 import { formatShellUsage, HELP_ENTRY, VERSION_BRIEF } from '../../messages/cli/manual.ts';
+import { SCENARIO_OUTLINES } from './catalog.ts';
 import { GLOBAL_OPTIONS, parseSyntax, splitArguments, type OptionSyntax } from './command-syntax.ts';
+import { keepCompiledCode } from '../shared/compiled-code.ts';
 import { findInstallation } from '../shared/installation.ts';
 import { extractPathOptions } from '../shared/options.ts';
 import { ALL_COMMANDS } from './service-syntax.ts';
@@ -95,10 +97,7 @@ async function listValues(syntax: string, args: readonly string[]): Promise<read
   }
   if (choices.includes('COMMAND'))
     return COMMANDS.filter(({ spelling }) => !spelling.includes(' ')).map(({ name, brief }) => `${name}\t${brief}`);
-  if (choices.includes('SCENARIO')) {
-    const { SCENARIOS } = await import('../../simulator/scenarios.ts');
-    return SCENARIOS.map(({ name, summary }) => `${name}\t${summary}`);
-  }
+  if (choices.includes('SCENARIO')) return SCENARIO_OUTLINES.map(({ name, summary }) => `${name}\t${summary}`);
   return choices.filter((choice) => !/[A-Z]/.test(choice));
 }
 
@@ -124,5 +123,7 @@ async function loadClusters(typedPath: string | undefined): Promise<readonly Clu
   const located = selectLocations({ need: 'config', cwd: process.cwd(), config });
   if (!located.ok) return [];
   const loaded = loadConfig({ ...located.value.sources, clusters: 'required', chats: 'ignore' });
-  return loaded.ok ? loaded.value.clusters : [];
+  if (!loaded.ok) return [];
+  keepCompiledCode();
+  return loaded.value.clusters;
 }

@@ -1,9 +1,9 @@
 /** `lockstep help`, and the answer to a command that does not exist. */
-import { COMMANDS } from '../../../commands/index.ts';
 import { suggest } from '../../app/parser/suggest.ts';
 import { findSynonym } from '../../app/parser/synonyms.ts';
 import { ARGUMENT_ERRORS } from '../../messages/cli/arguments.ts';
 import { toShellName } from '../../messages/cli/manual.ts';
+import { COMMAND_OUTLINES } from './catalog.ts';
 import { ALL_COMMANDS } from './service-syntax.ts';
 import { outputLayout } from '../shared/terminal.ts';
 import { reportUsageError } from '../shared/usage-error.ts';
@@ -23,7 +23,7 @@ export function reportUnknownCommand(name: string): number {
   if (toShellName(name) !== name) return reportUsageError(ARGUMENT_ERRORS.unknownCommand(name, toShellName(name)));
   const names = [...ALL_COMMANDS.map((command) => command.name), 'help'];
   // The meaning counts before the spelling, or `report` would suggest `reboot`.
-  const [synonym] = findSynonym([name], COMMANDS)?.replacement.split(' ') ?? [];
+  const [synonym] = findSynonym([name], COMMAND_OUTLINES)?.replacement.split(' ') ?? [];
   const suggestion = synonym === undefined ? suggest(name, names) : toShellName(synonym);
   return reportUsageError(ARGUMENT_ERRORS.unknownCommand(name, suggestion));
 }

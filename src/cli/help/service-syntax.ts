@@ -2,38 +2,38 @@
  * The shell form of the chat commands that go through the running service. It is derived from their definitions, so a
  * new chat command gets its shell command, help and completion without further work.
  */
-import { COMMANDS } from '../../../commands/index.ts';
-import { isRepeatableParam, quoteIfNeeded, type Command, type Param } from '../../app/parser/command-definition.ts';
+import { isRepeatableParam, quoteIfNeeded, type Param } from '../../app/parser/command-definition.ts';
 import { tokenize } from '../../app/parser/tokenize.ts';
 import { isLoginName } from '../../domain/common/person.ts';
 import type { Problem } from '../../domain/common/problem.ts';
 import { err, ok, type Result } from '../../domain/common/result.ts';
 import { ARGUMENT_ERRORS } from '../../messages/cli/arguments.ts';
 import { needsService, SERVICE_COMMAND_HELP, toShellName } from '../../messages/cli/manual.ts';
+import { COMMAND_OUTLINES, type CommandOutline } from './catalog.ts';
 import { CLI_COMMANDS, parseSyntax, type CommandSyntax } from './command-syntax.ts';
 import { parseOptions, type OptionTypes, type PathOptions } from '../shared/options.ts';
 
 export interface ServiceCommand extends CommandSyntax {
-  readonly definition: Command;
+  readonly definition: CommandOutline;
 }
 
-export const SERVICE_COMMANDS: readonly ServiceCommand[] = COMMANDS.filter(({ name }) => needsService(name)).map(
-  toServiceCommand,
-);
+export const SERVICE_COMMANDS: readonly ServiceCommand[] = COMMAND_OUTLINES.filter(({ name }) =>
+  needsService(name),
+).map(toServiceCommand);
 
 export const ALL_COMMANDS: readonly CommandSyntax[] = [...CLI_COMMANDS, ...SERVICE_COMMANDS];
 
 /** Whether the command creates a run or lets one proceed, so that there is something to wait for. */
-function canWait({ name, role }: Command): boolean {
+function canWait({ name, role }: CommandOutline): boolean {
   return role === 'operate' || name === 'abort' || name === 'approve';
 }
 
 /** At the shell, returning at once is the default, and `--wait` is the exception. */
-function listOptions({ params }: Command): readonly (readonly [string, Param])[] {
+function listOptions({ params }: CommandOutline): readonly (readonly [string, Param])[] {
   return Object.entries(params).filter(([name, { place }]) => place === 'option' && name !== 'no-wait');
 }
 
-function toServiceCommand(definition: Command): ServiceCommand {
+function toServiceCommand(definition: CommandOutline): ServiceCommand {
   const options = listOptions(definition);
   const positionals = Object.entries(definition.params).filter(([, { place }]) => place !== 'option');
   const usage = [

@@ -1,8 +1,6 @@
 /** Formats `lockstep help`: the overview and the help for one command. */
-import { COMMANDS } from '../../../commands/index.ts';
 import { HELP_GROUPS } from '../../messages/cards/answers.ts';
 import { keepTogether, wrap } from '../../adapters/console/word-wrap.ts';
-import { SCENARIOS } from '../../simulator/scenarios.ts';
 import {
   GETTING_STARTED,
   GLOBAL_USAGE,
@@ -13,6 +11,7 @@ import {
   formatScenarioList,
   toShellName,
 } from '../../messages/cli/manual.ts';
+import { COMMAND_OUTLINES, SCENARIO_OUTLINES } from './catalog.ts';
 import { CLI_COMMANDS, formatOption, type CommandSyntax } from './command-syntax.ts';
 import { ALL_COMMANDS } from './service-syntax.ts';
 
@@ -21,7 +20,7 @@ const SYNOPSIS = `lockstep ${GLOBAL_USAGE} COMMAND`;
 
 /** Formats the command overview, in the groups of the console's help. */
 export function formatCliOverview(width: number): string {
-  const chat = COMMANDS.flatMap(({ name, help }) =>
+  const chat = COMMAND_OUTLINES.flatMap(({ name, help }) =>
     ALL_COMMANDS.filter((each) => each.name === toShellName(name)).map((command) => ({ command, group: help.group })),
   );
   const list = (title: string, commands: readonly CommandSyntax[]): readonly string[] => [
@@ -73,7 +72,7 @@ export function formatCliCommandHelp(name: string, width: number): string | null
     ...(name === 'console' ? [...formatScenarioNames(width), ''] : []),
     ...(name === 'rehearsal'
       ? formatList(
-          SCENARIOS.map((scenario) => [scenario.name, scenario.summary]),
+          SCENARIO_OUTLINES.map((scenario) => [scenario.name, scenario.summary]),
           width,
         )
       : []),
@@ -84,7 +83,7 @@ export function formatCliCommandHelp(name: string, width: number): string | null
 
 /** Lists only the scenario names, because their descriptions would fill a window. */
 function formatScenarioNames(width: number): readonly string[] {
-  return wrap(formatScenarioList(SCENARIOS.map(({ name }) => name)), width);
+  return wrap(formatScenarioList(SCENARIO_OUTLINES.map(({ name }) => name)), width);
 }
 
 function formatList(rows: readonly (readonly [string, string])[], width: number): readonly string[] {

@@ -22,9 +22,9 @@ import { STORAGE_ERRORS } from '../../messages/storage.ts';
 import { raceWithAbort } from '../../ports/abortable.ts';
 import type { RenderedMessage } from '../../ports/chat.ts';
 import { StoreError, type Store } from '../../ports/store.ts';
-import { expandBundledPaths } from '../shared/installation.ts';
+import { keepCompiledCode } from '../shared/compiled-code.ts';
+import { expandBundledPaths, readVersion } from '../shared/installation.ts';
 import { parseOptions, type OptionTypes, type PathOptions } from '../shared/options.ts';
-import { createQueryDeps, openStoreIfPresent } from './query-deps.ts';
 import {
   buildErrorReport,
   buildReport,
@@ -37,16 +37,21 @@ import {
   type ReportError,
 } from './query-report.ts';
 import { listArguments, probesClusters, QUERIES, runQuery, type QueryName } from './query.ts';
+import type { ServiceProber } from './service-prober.ts';
 import { formatCommandWithPaths, formatShellHint, toShellNext, type HintPaths } from '../shared/shell-hints.ts';
 import { createShutdownSignal } from '../shared/signals.ts';
 import { outputLayout, writeStdout } from '../shared/terminal.ts';
 import { printStderr, reportUsageError } from '../shared/usage-error.ts';
 
-export function queryCommand(name: QueryName, args: readonly string[]): Promise<number> {
+export async function queryCommand(name: QueryName, args: readonly string[]): Promise<number> {
   // Node.js would exit with code 1, which a monitoring system reads as a warning.
   const crashed = new AbortController();
   process.on('uncaughtException', (error) => crashed.abort(error));
-  return runAndPrint(name, args, { interrupted: createShutdownSignal({ interrupts: true }), crashed: crashed.signal });
+  const interrupted = createShutdownSignal({ interrupts: true });
+  const exitCode = await runAndPrint(name, args, { interrupted, crashed: crashed.signal });
+  // With code 3, it may have ended before most of its code was compiled.
+  if (name === 'status' && exitCode !== 3) keepCompiledCode();
+  return exitCode;
 }
 
 interface StatusOptions {
@@ -147,11 +152,25 @@ async function produceReport(
   if (configWarnings !== '') warnings.push(configWarnings.trimEnd());
   const hasService = await isServiceListening(loaded.value.dataDir);
   const paths = { config, data, clustersPath: loaded.value.clustersPath ?? 'clusters.yaml', hasService };
-  const store = await openStore(invocation, loaded.value, warnings);
-  const report = store.ok
-    ? await answer(invocation, { config: loaded.value, store: store.value, paths, warnings }, signals)
-    : store;
-  return report.ok ? report.value : buildErrorReport(name, toReportError(report.error, paths));
+  const service = name === 'status' && hasService ? await startServiceProbes(invocation, loaded.value) : null;
+  try {
+    const store = await openStore(invocation, loaded.value, warnings);
+    const report = store.ok
+      ? await answer(invocation, { config: loaded.value, store: store.value, service, paths, warnings }, signals)
+      : store;
+    return report.ok ? report.value : buildErrorReport(name, toReportError(report.error, paths));
+  } finally {
+    service?.close();
+  }
+}
+
+/** An argument that is not a cluster's exact name has to be parsed first, so its probe starts later. */
+async function startServiceProbes(
+  { subjects }: Invocation,
+  { clusters, dataDir }: Config,
+): Promise<ServiceProber | null> {
+  const expected = clusters.filter(({ name }) => subjects.length === 0 || name === subjects[0]);
+  return (await import('./service-prober.ts')).connectServiceProber(dataDir, readVersion(), expected);
 }
 
 /** Parses the arguments. The command's own options come from its definition, which later validates their values. */
@@ -198,6 +217,7 @@ async function openStore(
   { dataDir }: Config,
   warnings: string[],
 ): Promise<Result<Store, Problem>> {
+  const { openStoreIfPresent } = await import('./query-deps.ts');
   const opened = await openStoreIfPresent(dataDir);
   if (!opened.ok) {
     if (!probesClusters(command)) return opened;
@@ -215,6 +235,7 @@ async function openStore(
 interface Environment {
   readonly config: Config;
   readonly store: Store;
+  readonly service: ServiceProber | null;
   readonly paths: HintPaths;
   /** Collects the lines for standard error. */
   readonly warnings: string[];
@@ -222,14 +243,12 @@ interface Environment {
 
 async function answer(
   invocation: Invocation,
-  { config, store, paths, warnings }: Environment,
+  { config, store, service, paths, warnings }: Environment,
   { interrupted, crashed }: Signals,
 ): Promise<Result<Report, Problem>> {
   const { name, subjects, options, save } = invocation;
-  const opened = await createQueryDeps(config, store, {
-    usesService: name === 'status' && paths.hasService === true,
-    keepsAnswers: save !== undefined,
-  });
+  const { createQueryDeps } = await import('./query-deps.ts');
+  const opened = await createQueryDeps(config, store, { service, keepsAnswers: save !== undefined });
   const progress = createProgressLine();
   try {
     const wantsImage = String(options['format']).toLowerCase() === 'png';

@@ -27,6 +27,7 @@ import { createHostUpdatesTracker, withHostUpdates } from '../../app/status/host
 import { createDatabaseStorage } from '../../app/status/stored-host-updates.ts';
 import { createHostUpdatesReader } from '../../probe/host-updates-reader.ts';
 import { createCachedStorage } from './host-updates-cache.ts';
+import type { ServiceProber } from './service-prober.ts';
 
 export interface QueryDeps {
   readonly deps: AppDeps;
@@ -55,10 +56,16 @@ function isMissing(path: string): boolean {
   }
 }
 
+interface QueryOptions {
+  /** Probes in place of this process wherever it can. The caller closes it. */
+  readonly service?: ServiceProber | null;
+  readonly keepsAnswers?: boolean;
+}
+
 export async function createQueryDeps(
   config: Config,
   store: Store,
-  { usesService = false, keepsAnswers = false } = {},
+  { service = null, keepsAnswers = false }: QueryOptions = {},
 ): Promise<QueryDeps> {
   const clock = createClock();
   const ids = createIds();
@@ -92,9 +99,6 @@ export async function createQueryDeps(
     maxWaitMs: HOST_UPDATES_WAIT_MS,
   });
   const own = withHostUpdates(withRunHistory(prober, { store, releases: releaseTable, log }), hostUpdates);
-  const service = usesService
-    ? await (await import('./service-prober.ts')).connectServiceProber(config.dataDir, version, own)
-    : null;
   const loadOffers = async (): Promise<UpdateReader> =>
     (await import('../../probe/update-reader.ts')).createUpdateReader({ connect, ids });
   const loadReader = async (): Promise<MemberReader> =>
@@ -108,7 +112,7 @@ export async function createQueryDeps(
     timers,
     ids,
     log,
-    prober: service ?? own,
+    prober: { probe: async (...args) => (await service?.probe(...args)) ?? own.probe(...args) },
     hostUpdates,
     offers: {
       read: async (...args) => (await loadOffers()).read(...args),
@@ -138,7 +142,6 @@ export async function createQueryDeps(
     deps,
     answers,
     async close() {
-      service?.close();
       await hostUpdates.close();
       await transport.close();
       await store.close();

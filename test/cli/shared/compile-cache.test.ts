@@ -3,7 +3,7 @@ import { chmodSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
-import { loadBundle } from '../../../src/cli/query/compile-cache.ts';
+import { loadBundle } from '../../../src/cli/shared/compile-cache.ts';
 import { makeTemporaryDirectory } from '../../support/system/temporary-directory.ts';
 
 afterEach(() => void vi.unstubAllEnvs());
@@ -15,13 +15,11 @@ function createBundle() {
   vi.stubEnv('XDG_CACHE_HOME', folder.path);
   const path = join(folder.path, 'bundle.cjs');
   const run = (value: string, buildId: string): unknown => {
-    writeFileSync(path, `module.exports = '${value} ${folder.path}'[0];`);
-    const bundle = loadBundle(pathToFileURL(path), buildId);
-    bundle.saveCache();
-    return bundle.exports;
+    writeFileSync(path, `((module, _, __, ___, save) => { module.exports = '${value} ${folder.path}'[0]; save(); })`);
+    return loadBundle(pathToFileURL(path), buildId);
   };
   expect(run('a', 'first')).toBe('a');
-  return { run, cache: join(folder.path, 'lockstep', 'compiled.bin') };
+  return { run, cache: join(folder.path, 'lockstep', 'bundle.bin') };
 }
 
 test('the cache is used, and is not written again', () => {

@@ -7,37 +7,31 @@
 import { hash } from 'node:crypto';
 import { mkdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Script } from 'node:vm';
 import { findCacheDir } from '../../config/cache-dir.ts';
 
 const CHECKSUM_BYTES = 32;
 
-export interface LoadedBundle {
-  readonly exports: unknown;
-  /** Stores the functions that have been compiled so far, unless the cache was used. */
-  saveCache(): void;
-}
-
-/** `buildId` must change with the bundle's text, of which V8 checks only the length. */
-export function loadBundle(url: URL, buildId: string): LoadedBundle {
-  const directory = findCacheDir();
-  const path = directory === null ? null : join(directory, 'compiled.bin');
-  const cachedData = path === null ? null : readCache(path, buildId);
+/**
+ * Returns the bundle's exports. Its text is ASCII, and a function expression that `deploy/npm/bundle.js` has wrapped around
+ * the code. `buildId` must change with that text, of which V8 checks only the length.
+ */
+export function loadBundle(url: URL, buildId: string): unknown {
   const filename = fileURLToPath(url);
-  const source = `((module,require,__dirname,bundleUrl)=>{${readFileSync(url, 'utf8')}\n})`;
-  const script = new Script(source, { filename, ...(cachedData !== null && { cachedData }) });
+  const directory = findCacheDir();
+  const path = directory === null ? null : join(directory, `${basename(filename, '.cjs')}.bin`);
+  const cachedData = path === null ? null : readCache(path, buildId);
+  const script = new Script(readFileSync(url, 'latin1'), { filename, ...(cachedData !== null && { cachedData }) });
+  const saveCache = (): void => {
+    if (path !== null && script.cachedDataRejected !== false) writeCache(path, buildId, script);
+  };
   const module = { exports: {} };
   const run: unknown = script.runInThisContext();
   if (typeof run === 'function')
-    Reflect.apply(run, undefined, [module, createRequire(url), dirname(filename), url.href]);
-  return {
-    exports: module.exports,
-    saveCache() {
-      if (path !== null && script.cachedDataRejected !== false) writeCache(path, buildId, script);
-    },
-  };
+    Reflect.apply(run, undefined, [module, createRequire(url), dirname(filename), url.href, saveCache]);
+  return module.exports;
 }
 
 /** V8 does not check its bytecode, and would crash on a damaged file. */
