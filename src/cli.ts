@@ -17,6 +17,12 @@ async function loadQuery(name: QueryName): Promise<CliCommand> {
   return (args) => queryCommand(name, args);
 }
 
+async function loadStart(): Promise<CliCommand> {
+  const { disableWasmOptimization, loadLean } = await import('./cli/shared/lean-loading.ts');
+  disableWasmOptimization();
+  return (await loadLean(() => import('./cli/service/start-command.ts'))).startCommand;
+}
+
 /**
  * Loads the code of each command in the manual (`src/messages/cli/manual.ts`). The remaining chat commands go through
  * the running service.
@@ -36,7 +42,7 @@ const LOADERS: Readonly<Record<CliCommandName, () => Promise<CliCommand>>> = {
   timeline: () => loadQuery('timeline'),
   console: async () => (await import('./cli/console/console-command.ts')).consoleCommand,
   demo: async () => (await import('./cli/console/demo-command.ts')).demoCommand,
-  start: async () => (await import('./cli/service/start-command.ts')).startCommand,
+  start: loadStart,
   register: async () => (await import('./cli/admin/register-command.ts')).registerCommand,
   config: async () => (await import('./cli/admin/config-command.ts')).configCommand,
   doctor: async () => (await import('./cli/admin/doctor-command.ts')).doctorCommand,

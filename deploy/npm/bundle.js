@@ -51,6 +51,9 @@ async function bundle(entryPoints) {
     format: 'esm',
     platform: 'node',
     external: listExternal(BUNDLED_PACKAGES),
+    // V8 keeps the source in memory. Names stay as they are, for stack traces.
+    minifyWhitespace: true,
+    lineLimit: 200,
     // `yaml` is CommonJS, and requires built-in modules.
     banner: {
       js: "import { createRequire as bundleRequire } from 'node:module';\nconst require = bundleRequire(import.meta.url);",

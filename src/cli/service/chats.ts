@@ -16,6 +16,7 @@ import { installProxy } from '../../adapters/chat-common/proxy.ts';
 import { WEBHOOK_TEXT } from '../../messages/webhook.ts';
 import { withTimeout } from '../../ports/abortable.ts';
 import type { Clock, Log, Timers } from '../../ports/system.ts';
+import { loadLean } from '../shared/lean-loading.ts';
 
 /** Overrides of the platforms' API endpoints, for tests. */
 export interface Endpoints {
@@ -52,7 +53,7 @@ async function loadSlack(
   { clusters, clock, timers, log, endpoints }: ChatsOptions,
   slack: NonNullable<ChatAccess['slack']>,
 ): Promise<ChatAdapter> {
-  const { createSlackChat } = await import('../../adapters/slack/index.ts');
+  const { createSlackChat } = await loadLean(() => import('../../adapters/slack/index.ts'));
   const apiUrl = endpoints?.slackApiUrl;
   return createSlackChat({ ...slack, clusters, clock, timers, log, ...(apiUrl === undefined ? {} : { apiUrl }) });
 }
@@ -61,7 +62,7 @@ async function loadDiscord(
   { clusters, clock, timers, log, endpoints }: ChatsOptions,
   discord: NonNullable<ChatAccess['discord']>,
 ): Promise<ChatAdapter> {
-  const { createDiscordChat } = await import('../../adapters/discord/index.ts');
+  const { createDiscordChat } = await loadLean(() => import('../../adapters/discord/index.ts'));
   const rest = endpoints?.discordRest;
   const system = { clock, timers, log: log.child({ platform: 'discord' }) };
   return createDiscordChat({
