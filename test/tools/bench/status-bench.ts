@@ -20,7 +20,7 @@ import { runProcess } from './baselines.ts';
 import { type Contestant, formatRatio, measureInTurns, printComparison } from './stats.ts';
 
 const MAX_RATIO = { 'node-ssh': 1, openssh: 1.5 } as const;
-const MAX_SERVICE_RATIO = 0.8;
+const MAX_SERVICE_RATIO = 0.5;
 
 /** Resolves to true if every ratio is within the limit. */
 export async function benchStatus(rounds: number): Promise<boolean> {

@@ -9,11 +9,8 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseDocument } from 'yaml';
-import { createChatCertificate } from '../../support/chat/certificate.ts';
-import { startDiscordServer } from '../../support/discord/server.ts';
 import { closeAll, DISCORD, SLACK, type Cleanup } from '../../support/e2e/chat-world.ts';
-import { startSlackServer } from '../../support/slack/server.ts';
-import { startProxy } from '../../support/system/http-proxy.ts';
+import { startProxiedChats } from '../../support/e2e/proxied-chats.ts';
 import { makeTemporaryDirectory } from '../../support/system/temporary-directory.ts';
 
 const TIMEOUT_MS = 90_000;
@@ -70,30 +67,12 @@ async function startCluster(): Promise<void> {
 }
 
 async function checkChat(): Promise<void> {
-  const certificate = createChatCertificate(home.path);
-  const slack = await startSlackServer({ tls: certificate.tls });
-  cleanup.push(() => slack.close());
-  slack.addUser(SLACK.ada, 'ada');
-  slack.addChannel(SLACK.channel, 'ops', [SLACK.ada]);
-  const discord = await startDiscordServer({ tls: certificate.tls });
-  cleanup.push(() => discord.close());
-  discord.addUser(DISCORD.ada, 'ada');
-  discord.addChannel(DISCORD.channel, 'ops');
-  const proxy = await startProxy(cleanup, {
-    ports: { 'slack.com': Number(new URL(slack.apiUrl).port), 'discord.com': Number(new URL(discord.apiUrl).port) },
-  });
+  const { slack, discord, variables } = await startProxiedChats(home.path, cleanup);
   const readSlack = (): string => JSON.stringify(slack.messages(SLACK.channel));
   const readDiscord = (): string => JSON.stringify(discord.messages(DISCORD.channel));
 
   await startCluster();
-  const readOutput = launch(['start', '--config', 'clusters.yaml', '--data', 'data'], {
-    SLACK_BOT_TOKEN: slack.botToken,
-    SLACK_APP_TOKEN: slack.appToken,
-    DISCORD_BOT_TOKEN: discord.token,
-    DISCORD_GUILD_ID: discord.guildId,
-    HTTPS_PROXY: proxy.url,
-    NODE_EXTRA_CA_CERTS: certificate.path,
-  });
+  const readOutput = launch(['start', '--config', 'clusters.yaml', '--data', 'data'], variables);
   await waitForText('lockstep start', readOutput, 'Slack: connected as');
   await waitForText('lockstep start', readOutput, 'Discord: connected as');
 
