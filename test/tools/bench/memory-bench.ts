@@ -74,9 +74,13 @@ async function sampleLargeService(cleanup: Cleanup): Promise<readonly number[]> 
   return sampleService(farm.world.directory, { members, ssh }, cleanup);
 }
 
-function withCleanup<T>(work: (cleanup: Cleanup) => Promise<T>): Promise<T> {
+async function withCleanup<T>(work: (cleanup: Cleanup) => Promise<T>): Promise<T> {
   const cleanup: Cleanup = [];
-  return work(cleanup).finally(() => closeAll(cleanup));
+  try {
+    return await work(cleanup);
+  } finally {
+    await closeAll(cleanup);
+  }
 }
 
 function formatSamples(samples: readonly number[]): string {
