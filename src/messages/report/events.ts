@@ -1,10 +1,10 @@
 /** The report's table of what happened and who did what. */
 import { groupBy } from '../../domain/common/group-by.ts';
-import { isHostMaintenance } from '../../domain/common/operation-names.ts';
 import { findStart, listEarlierRuns, listEvacuations } from '../../domain/incident/post-mortem.ts';
 import { createStartFinder, listProblemSeries, type ProblemSeries } from '../../domain/incident/problem-series.ts';
 import type { ReportSubject } from '../../domain/incident/report-subject.ts';
 import { buildSwimlanes, findOutages, isDowntime } from '../../domain/incident/swimlanes.ts';
+import { listUnplannedOutages, type UnplannedOutage } from '../../domain/incident/unplanned-outages.ts';
 import { POOL_INTERVAL_MS } from '../../domain/observation/storage-facts.ts';
 import type { StepKind } from '../../domain/plan/step-kinds.ts';
 import { listRunSteps } from '../../domain/run/steps.ts';
@@ -16,7 +16,7 @@ import { formatRunAction } from '../cards/values.ts';
 import { END_REASONS } from '../probe-changes.ts';
 import { listStoryEvents } from '../story/events.ts';
 import { type Block, remark, table } from './blocks.ts';
-import { formatActor, formatTimestamp, STATE_LABELS } from './common.ts';
+import { formatActor, formatTimestamp } from './common.ts';
 import { isOutageCertain } from './impact.ts';
 import { selectKeyEvents } from './key-events.ts';
 import { formatRowTitle, shortenTitle } from './problems.ts';
@@ -45,7 +45,7 @@ export function buildEventTable(subject: ReportSubject): readonly Block[] {
     ...listLeadUp(subject),
     ...shownActions,
     ...listHostEvents(subject),
-    ...listOtherOutages(subject),
+    ...listUnplannedOutages(subject).map(describeUnplannedOutage),
     ...listQuorumLosses(subject),
     ...problems.slice(0, MAX_PROBLEMS).map(describeProblem),
   ];
@@ -140,21 +140,9 @@ function listHostEvents({ run }: ReportSubject): readonly Event[] {
   });
 }
 
-/** Host maintenance takes a member out of service only by rebooting it, so any other outage has a row of its own. */
-function listOtherOutages(subject: ReportSubject): readonly Event[] {
-  const { run } = subject;
-  if (run === null || !isHostMaintenance(run.strategy)) return [];
-  const reboots = listRunSteps(run).filter(({ call }) => call.kind === 'reboot');
-  return buildSwimlanes(subject).flatMap(({ member, segments }) => {
-    const rebootedAt = reboots.find((step) => step.member === member)?.record.startedAt ?? Infinity;
-    return segments.flatMap((segment, index) => {
-      if (!isDowntime(segment) || segments[index - 1]?.state !== 'serving') return [];
-      const to = segments.slice(index).find(({ state }) => state === 'serving')?.from ?? null;
-      const isReboot = segment.earliest <= rebootedAt && rebootedAt < (to ?? Infinity);
-      if (isReboot) return [];
-      return { from: segment.from, to, text: `${member} was ${STATE_LABELS[segment.state]}, which was not planned` };
-    });
-  });
+function describeUnplannedOutage({ member, state, from, to }: UnplannedOutage): Event {
+  const what = state === 'unreachable' ? 'unreachable' : 'out of service';
+  return { from, to, text: `${member} was ${what}, which was not planned` };
 }
 
 const RUN_KINDS: ReadonlySet<TimelineKind> = new Set([

@@ -16,6 +16,7 @@ import {
   type Outage,
   type Swimlane,
 } from '../../domain/incident/swimlanes.ts';
+import { listUnplannedOutages } from '../../domain/incident/unplanned-outages.ts';
 import { isHostDown } from '../../domain/problems/sightings.ts';
 import { expectedDowntime } from '../../domain/run/downtime.ts';
 import { movesInstances } from '../../domain/incident/interruptions.ts';
@@ -56,8 +57,17 @@ export function listRunImpact(subject: ReportSubject, run: Run): readonly string
     ...(downtimes.length > 0 ? listStoppedInstances(subject, downtimes) : [formatUninterrupted(subject, run)]),
     ...[formatInstanceFate(run) ?? []].flat(),
     ...listRunDowntime(subject, run, lanes),
+    ...listUncountedHosts(subject),
     ...(unseen.length === 0 ? [] : [`${listTruncated(unseen)} may be out of service: no probe has shown otherwise.`]),
   ];
+}
+
+/** A run measures only the interruptions that its own steps cause. */
+function listUncountedHosts(subject: ReportSubject): readonly string[] {
+  const lost = listUnplannedOutages(subject).filter(({ state }) => state === 'unreachable' || state === 'stopped');
+  const members = listTruncated([...new Set(lost.map(({ member }) => member))]);
+  if (lost.length === 0) return [];
+  return [`${members} also had an unplanned outage, which may have taken more instances down than are listed here.`];
 }
 
 function listRunDowntime(subject: ReportSubject, run: Run, lanes: readonly Swimlane[]): readonly string[] {

@@ -90,13 +90,15 @@ test("an outage during a pause is among the events, and the hosts' reboots are n
   site.member('m2').faults.nextApt = 'locked';
   await hosts.request('update-hosts prod');
   await hosts.approve(20);
-  injectFault(site, site.member('m3'), 'crash');
+  injectFault(site, site.member('m3'), 'power loss');
   await team.watch(3);
   repairHost(site, site.member('m3'));
   await team.watch(3);
   await hosts.resume();
   expect(await hosts.readState()).toBe('succeeded');
-  const events = readTable(await readRunReport(team), '| Time |').map(([, event]) => event);
+  const report = await readRunReport(team);
+  expect(readImpact(report)).toContainEqual(expect.stringMatching(/^m3 also had an unplanned outage/));
+  const events = readTable(report, '| Time |').map(([, event]) => event);
   expect(events.filter((event) => event.includes('not planned'))).toEqual([expect.stringMatching(/^m3 was /)]);
 });
 

@@ -54,9 +54,9 @@ async function playAll(cleanup: Cleanup): Promise<readonly PlatformDriver[]> {
   return drivers;
 }
 
-/** The events in a thread, and the incident's card while a plan waits, are compared only between the chats. */
+/** The events in a thread, and the incident's card, which a console does not edit, are compared only between the chats. */
 function differsInConsole({ location, data, summary }: NormalizedMessage): boolean {
-  return data.length === 0 && (location === 'thread' || summary.includes('approval needed'));
+  return data.length === 0 && (location === 'thread' || summary.startsWith('rehearsal: '));
 }
 
 const cleanup: Cleanup = [];
