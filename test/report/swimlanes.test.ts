@@ -1,6 +1,7 @@
 /** The timeline chart: member swimlanes, downtime and the time axis. */
 import { describe, expect, test } from 'vitest';
 import { requireMemberName } from '../../src/domain/common/ids.ts';
+import { getDetectionTime } from '../../src/domain/incident/post-mortem.ts';
 import { buildSwimlanes, getOutageDuration, findOutages } from '../../src/domain/incident/swimlanes.ts';
 import type { TimelineEntry } from '../../src/domain/timeline/timeline.ts';
 import type { MemberState } from '../../src/domain/cluster/member-state.ts';
@@ -107,6 +108,13 @@ describe('swimlanes', () => {
       segments: [],
     });
   });
+});
+
+test('the time to detect a fault that is dated by its latest evidence goes back to the last probe without it', () => {
+  const recordedAt = NOW + 10 * MINUTE;
+  const states = [NIGHT[1], { ...NIGHT[2], recordedAt }];
+  const fault = anEntry({ kind: 'finding-appeared', happenedAt: recordedAt - 5000, recordedAt });
+  expect(getDetectionTime({ states, gaps: [] }, fault)).toEqual({ least: 5000, most: MINUTE });
 });
 
 describe('downtime', () => {

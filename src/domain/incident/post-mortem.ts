@@ -4,6 +4,7 @@ import { isHealthyKind } from '../finding/finding.ts';
 import type { Run } from '../run/run.ts';
 import type { TimelineEntry } from '../timeline/timeline.ts';
 import type { Incident } from './incident.ts';
+import { getReadingAgeMs } from './problem-series.ts';
 import { ONSET_MARGIN_MS, type ReportSubject } from './report-subject.ts';
 import type { DurationRange } from '../time/units.ts';
 
@@ -83,5 +84,8 @@ export function getDetectionTime({ states, gaps }: ReportSubject, fault: Timelin
   const { since, happenedAt, recordedAt } = fault;
   const wasProbed = since !== undefined || states.some((state) => state.recordedAt < recordedAt);
   if (!wasProbed || gaps.some(({ from, to }) => from < recordedAt && to >= happenedAt)) return null;
-  return { least: recordedAt - happenedAt, most: recordedAt - (since ?? happenedAt) };
+  // A finding can be dated by its latest evidence. The members' states of the same probe say when all was last well.
+  const before = states.filter((state) => state.recordedAt === recordedAt).flatMap((state) => state.since ?? []);
+  const lastWellAt = (since ?? Math.min(happenedAt, ...before)) - getReadingAgeMs(fault.finding);
+  return { least: recordedAt - happenedAt, most: recordedAt - lastWellAt };
 }

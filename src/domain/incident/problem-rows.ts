@@ -232,7 +232,7 @@ function mergeRows(
   return merged;
 }
 
-export function measureRow({ from, end }: ProblemRow, now: number): number {
+function measureRow({ from, end }: ProblemRow, now: number): number {
   return Math.max(0, (end?.at ?? now) - from);
 }
 

@@ -1,5 +1,6 @@
 /** Groups the rows of a problem that has returned, and measures them between the probes that bound them. */
 import { groupBy } from '../common/group-by.ts';
+import { POOL_INTERVAL_MS } from '../observation/storage-facts.ts';
 import type { DurationRange } from '../time/units.ts';
 import type { ProblemRow } from './problem-rows.ts';
 import { listWorstProblems, type ReportSubject } from './report-subject.ts';
@@ -23,6 +24,11 @@ export function listProblemSeries(subject: ReportSubject): readonly ProblemSerie
   });
 }
 
+/** Returns how old a probe's reading of this kind of problem can be. Not every probe measures the storage pools. */
+export function getReadingAgeMs(kind: string | undefined): number {
+  return kind === 'space-low' || kind === 'pool-degraded' ? POOL_INTERVAL_MS : 0;
+}
+
 /** Returns a function that gives the last time at which a row is known not to have begun, or null. */
 export function createStartFinder({ record, entries }: ReportSubject): (row: ProblemRow) => number | null {
   const starts = new Map<string, number>();
@@ -33,12 +39,18 @@ export function createStartFinder({ record, entries }: ReportSubject): (row: Pro
   for (const { kind, from, after } of record.problems) {
     if (after !== undefined) starts.set(`${kind} ${from}`, after);
   }
-  return ({ kind, from }) => starts.get(`${kind} ${from}`) ?? null;
+  return ({ kind, from }) => {
+    const lastProbeAt = starts.get(`${kind} ${from}`);
+    return lastProbeAt === undefined ? null : lastProbeAt - getReadingAgeMs(kind);
+  };
 }
 
 /** Returns for how long at least one of the rows was open. They are in the order of their start. */
-export function measureRows(subject: ReportSubject, rows: readonly ProblemRow[]): DurationRange {
-  const findStart = createStartFinder(subject);
+export function measureRows(
+  subject: ReportSubject,
+  rows: readonly ProblemRow[],
+  findStart: ReturnType<typeof createStartFinder> = createStartFinder(subject),
+): DurationRange {
   let [least, most] = [0, 0];
   let [seenUntil, possibleUntil] = [-Infinity, -Infinity];
   for (const row of rows) {

@@ -1,11 +1,15 @@
 /** The report's table of what happened and who did what. */
 import { groupBy } from '../../domain/common/group-by.ts';
 import { findStart, listEarlierRuns, listEvacuations } from '../../domain/incident/post-mortem.ts';
-import { createStartFinder, listProblemSeries, type ProblemSeries } from '../../domain/incident/problem-series.ts';
+import {
+  createStartFinder,
+  getReadingAgeMs,
+  listProblemSeries,
+  type ProblemSeries,
+} from '../../domain/incident/problem-series.ts';
 import type { ReportSubject } from '../../domain/incident/report-subject.ts';
 import { buildSwimlanes, findOutages, isDowntime } from '../../domain/incident/swimlanes.ts';
 import { listUnplannedOutages, type UnplannedOutage } from '../../domain/incident/unplanned-outages.ts';
-import { POOL_INTERVAL_MS } from '../../domain/observation/storage-facts.ts';
 import type { StepKind } from '../../domain/plan/step-kinds.ts';
 import { listRunSteps } from '../../domain/run/steps.ts';
 import type { OrderedEntry } from '../../domain/timeline/timeline-order.ts';
@@ -199,7 +203,7 @@ function formatAccuracy(subject: ReportSubject): string | null {
       isEndObserved ? to - until : 0,
     ]),
     ...problems.map(({ end }) => (end === null ? 0 : end.at - end.lastSeenAt)),
-    problems.some(({ kind }) => kind === 'space-low') ? POOL_INTERVAL_MS : 0,
+    ...problems.map(({ kind }) => getReadingAgeMs(kind)),
   ].reduce((longest, delay) => Math.max(longest, delay), 0);
   return isWithinAMinute(delayMs)
     ? 'The times of problems come from probes, and are accurate to about a minute.'

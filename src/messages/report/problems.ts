@@ -1,25 +1,25 @@
 /** Words an incident's problems, and builds their table with the exact times. The caller escapes the text. */
 import { toVisibleLine } from '../../domain/common/escape-text.ts';
 import { truncate } from '../../domain/common/truncate.ts';
-import { measureRow, type ProblemRow } from '../../domain/incident/problem-rows.ts';
+import type { ProblemRow } from '../../domain/incident/problem-rows.ts';
+import { createStartFinder, measureRows } from '../../domain/incident/problem-series.ts';
 import type { ReportSubject } from '../../domain/incident/report-subject.ts';
-import { MINUTE_MS } from '../../domain/time/units.ts';
 import { capitalize, listTruncated } from '../../text/grammar.ts';
-import { formatDuration } from '../../text/time.ts';
 import { formatRunAction } from '../cards/values.ts';
 import { END_REASONS } from '../probe-changes.ts';
 import { type Block, table } from './blocks.ts';
 import { formatDurationRange, formatTimestamp } from './common.ts';
 
 export function buildProblemTable(subject: ReportSubject): readonly Block[] {
+  const findStart = createStartFinder(subject);
   const rows = subject.problems.map((row) => [
     formatRowTitle(row),
     formatTimestamp(row.from, subject),
     row.end === null ? 'not ended' : formatTimestamp(row.end.at, subject),
-    formatRowDuration(row, subject),
+    formatDurationRange(measureRows(subject, [row], findStart)),
     formatRowEnd(row, subject),
   ]);
-  return table(['Problem', 'Start', 'End', 'Duration', 'Ended by'], rows);
+  return table(['Problem', 'First seen', 'Seen to have ended', 'Duration', 'Ended by'], rows);
 }
 
 const MAX_TITLE_LENGTH = 90;
@@ -31,17 +31,6 @@ export function shortenTitle(title: string): string {
 
 export function formatRowTitle({ title, members, sharesTitle }: ProblemRow): string {
   return toVisibleLine(sharesTitle === true && members.length > 0 ? `${title} (${listTruncated(members)})` : title);
-}
-
-/** A problem that was out of sight for longer than this before its end gets a range. */
-const UNSEEN_MS = 5 * MINUTE_MS;
-
-function formatRowDuration(row: ProblemRow, { knownUntil }: ReportSubject): string {
-  const { from, end } = row;
-  const most = measureRow(row, knownUntil);
-  if (end === null) return `at least ${formatDuration(most)}`;
-  if (end.at - end.lastSeenAt <= UNSEEN_MS) return `about ${formatDuration(most)}`;
-  return formatDurationRange({ least: Math.max(0, end.lastSeenAt - from), most });
 }
 
 function formatRowEnd({ end, run }: ProblemRow, { incident }: ReportSubject): string {

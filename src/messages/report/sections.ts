@@ -16,6 +16,8 @@ import {
   findOutages,
   getMemberDowntime,
 } from '../../domain/incident/swimlanes.ts';
+import { getStepTraits } from '../../domain/run/step-traits.ts';
+import { getStepKind } from '../../domain/run/steps.ts';
 import type { ReportSubject } from '../../domain/incident/report-subject.ts';
 import {
   formatTimestamp,
@@ -83,10 +85,11 @@ export function buildReportImpact(subject: ReportSubject): Impact {
     .map(
       ({ member }) => `${member} was already out of service or unreachable before this incident, which is not counted.`,
     );
+  const restarted = listRestartedMembers(subject);
   const out = wasUnreachable ? 'out of service or unreachable' : 'out of service';
   const sentences =
     outages.length === 0
-      ? ['No member downtime was observed.']
+      ? [restarted.size === 0 ? 'No member downtime was observed.' : UNMEASURED_RESTARTS]
       : [
           `At least one member was ${out} for ${formatTotal(outages)}.`,
           totalOutages.length === 0
@@ -99,7 +102,7 @@ export function buildReportImpact(subject: ReportSubject): Impact {
       member: subject.cluster === null ? `${lane.cluster ?? '?'}/${lane.member}` : lane.member,
       out: lane.segments.every(({ state }) => state === 'unknown')
         ? 'not observed'
-        : formatMemberDowntime(subject, lane),
+        : formatMemberDowntime(subject, lane, restarted),
       states: formatStateHistory(subject, lane),
     })),
   };
@@ -114,8 +117,17 @@ function formatStateHistory(subject: ReportSubject, { segments }: Swimlane): str
   return states.join(' → ');
 }
 
-function formatMemberDowntime({ gaps }: ReportSubject, lane: Swimlane): string {
+const UNMEASURED_RESTARTS =
+  "The run restarted the members' daemons between two probes, so no probe saw their downtime.";
+
+function listRestartedMembers({ run }: ReportSubject): ReadonlySet<string> {
+  const done = run?.steps.filter(({ state }) => state === 'done') ?? [];
+  return new Set(done.filter((step) => getStepTraits(getStepKind(step)).stopsDaemon).map(({ member }) => member));
+}
+
+function formatMemberDowntime({ gaps }: ReportSubject, lane: Swimlane, restarted: ReadonlySet<string>): string {
   if (lane.segments.some(isDowntime)) return formatDurationRange(getMemberDowntime(lane, gaps));
+  if (restarted.has(lane.member)) return 'not measured';
   return lane.segments.at(-1)?.state === 'unknown' ? 'unknown' : 'none observed';
 }
 

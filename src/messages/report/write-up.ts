@@ -74,7 +74,7 @@ function listInstanceEffect(subject: ReportSubject): readonly string[] {
   const downtimes = listDowntimes(instances, subject.knownUntil);
   const count = downtimes.filter(({ condition }) => condition === 'down').length;
   if (count > 0) return [`${plural(count, 'instance')} ${inflect(count, 'was', 'were')} down`];
-  if (listStorageFailures(subject).length > 0) return ["the instances' storage had a fault"];
+  if (listStorageFailures(subject).length > 0) return ['the storage of some instances had a fault'];
   const haveRun = downtimes.length > 0 && downtimes.every(({ condition }) => condition === 'unmanaged');
   if (!haveRun || unlisted.length > 0) return [];
   const wasCutOff = subject.record.problems.some(({ host }) => host === 'kept-running');

@@ -116,7 +116,7 @@ export function formatMoves(moved: readonly PlacedInstance[]): string {
 export function formatInstanceRepairs({ repair, names, all }: RunEvent<'instances-repaired'>): string {
   const instances = formatNames(names, all);
   return repair === 'started'
-    ? `Lockstep started ${instances}, which the evacuation or a failed move had left stopped.`
+    ? `Lockstep started ${instances}, which had run before the evacuation and ${inflect(all, 'was', 'were')} still stopped.`
     : `A user moved or deleted ${instances} during the restore, so Lockstep ended what still ran on the old member.`;
 }
 

@@ -115,7 +115,7 @@ test('a problem that gives way to another one has a length that covers both, and
     await team.watch(minutes);
   }
   const summary = await readLastSummary(team);
-  expect(summary).toMatch(/\(incident lasted about 18 min\).*could not write for between 16 min and 19 min/s);
+  expect(summary).toMatch(/\(incident lasted about 18 min\).*could not write for between 16 min and 23 min/s);
   expect(summary).toMatch(
     /\| Instances on the affected storage \(db2 and web2\) \| Could not write \| .* \| Writes may have been lost/,
   );

@@ -115,6 +115,7 @@ test('an upgrade has the versions, and claims no downtime that it has not measur
     'The run interrupted no instance.',
     'The downtime of the cluster API was not measured.',
   ]);
+  expect(await team.readReport(await findNewestRun(team))).not.toMatch(/No member downtime|none observed/);
 });
 
 test('an upgrade that pauses after its canary does not call that member unaffected', async () => {
