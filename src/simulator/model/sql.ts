@@ -31,6 +31,9 @@ export interface SqlRun {
 /** A statement that SQLite rejected. The message is SQLite's own, because LXD quotes it in its log. */
 export class SqlError extends Error {}
 
+const MAX_UNINDEXED_ROWS = 100;
+const OWNER_COLUMNS: readonly string[] = ['instance_id', 'instance_device_id'];
+
 /** Tokenizes SQL so that semicolons inside strings, quoted identifiers and comments do not end a statement. */
 const TOKEN = /'(?:[^']|'')*'|"(?:[^"]|"")*"|`(?:[^`]|``)*`|--[^\n]*|\/\*[\s\S]*?\*\/|;|[^;'"`/-]+|[^;]/g;
 const COMMENT = /^(?:--|\/\*)/;
@@ -78,7 +81,7 @@ function loadIntoSqlite(database: SqlDatabase, nowMs: number): Database {
   );
   connection.function('datetime', (time: SqlValue, offset: SqlValue) => addMinutes(time, offset, nowMs));
   for (const [name, { columns, rows, key }] of Object.entries(database)) {
-    const defined = columns.map((column) => (column === 'id' ? 'id INTEGER PRIMARY KEY' : quoteIdentifier(column)));
+    const defined = columns.map(defineColumn);
     const unique = key === null || key === 'id' ? [] : [`UNIQUE (${quoteIdentifier(key)})`];
     connection.exec(`CREATE TABLE ${quoteIdentifier(name)} (${[...defined, ...unique].join(', ')})`);
     if (rows.length === 0) continue;
@@ -86,8 +89,24 @@ function loadIntoSqlite(database: SqlDatabase, nowMs: number): Database {
       `INSERT INTO ${quoteIdentifier(name)} VALUES (${columns.map(() => '?').join(', ')})`,
     );
     for (const row of rows) insert.run(columns.map((column) => toBindValue(row[column] ?? null)));
+    if (rows.length > MAX_UNINDEXED_ROWS) createIndexes(connection, name, columns);
   }
   return connection;
+}
+
+function defineColumn(column: string): string {
+  if (column === 'id') return 'id INTEGER PRIMARY KEY';
+  // SQLite uses an index for a comparison with `id` only if the column has a numeric type.
+  return OWNER_COLUMNS.includes(column) ? `${column} INTEGER` : quoteIdentifier(column);
+}
+
+/** LXD has such indexes too. Without them, a probe's queries take quadratic time in the number of instances. */
+function createIndexes(connection: Database, table: string, columns: readonly string[]): void {
+  for (const column of columns.filter((one) => one === 'name' || OWNER_COLUMNS.includes(one))) {
+    connection.exec(
+      `CREATE INDEX ${quoteIdentifier(`${table}_by_${column}`)} ON ${quoteIdentifier(table)} (${column})`,
+    );
+  }
 }
 
 function readFromSqlite(connection: Database, before: SqlDatabase): SqlDatabase {
