@@ -3,9 +3,8 @@
  * Lockstep's overhead.
  */
 import { expect, test } from 'vitest';
-import { checkReplies, helpFor } from './chat/replies.ts';
 import { computeRecoveryTimes } from './recovery/recovery-times.ts';
-import { type Contestant, measureInTurns, quantile } from './stats.ts';
+import { type Contestant, measureInTurns } from './stats.ts';
 
 const NAMES = ['m1', 'm2'];
 
@@ -47,12 +46,6 @@ test('throws if the cluster was never observed to be healthy', () => {
   expect(() => computeRecoveryTimes(watched, NAMES, 100_000)).toThrow('never observed to be healthy');
 });
 
-test('the p99 is the second largest of 100 values and the largest of 50', () => {
-  const values = Array.from({ length: 100 }, (_, n) => 100 - n);
-  expect([quantile(values, 0.5), quantile(values, 0.99)]).toEqual([50, 99]);
-  expect(quantile(values.slice(0, 50), 0.99)).toBe(100);
-});
-
 test('contestants take turns, and neither the first round nor the cleanup is counted', async () => {
   const order: string[] = [];
   let now = 0;
@@ -73,14 +66,5 @@ test('contestants take turns, and neither the first round nor the cleanup is cou
     { name: 'a', ms: [10, 10] },
     { name: 'b', ms: [20, 20] },
     { name: 'c', ms: [30, 30] },
-  ]);
-});
-
-test('reports both a missing reply and an unexpected reply', () => {
-  const typed = [helpFor('status'), helpFor('runs')];
-  expect(checkReplies('here', typed, ['⚪ runs: Lists.', '⚪ status: Asks.'])).toEqual([]);
-  expect(checkReplies('here', typed, ['⚪ runs: Lists.', '⚪ runs: Lists.'])).toEqual([
-    'here: no reply to "help status"',
-    'here: unexpected reply "⚪ runs: Lists."',
   ]);
 });

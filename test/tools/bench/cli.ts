@@ -5,6 +5,7 @@
 import { existsSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { findSshd } from '../../support/ssh/sshd.ts';
+import type { CommandsOptions } from './commands-bench.ts';
 
 interface Prerequisite {
   readonly what: string;
@@ -15,7 +16,7 @@ interface Prerequisite {
 interface Bench {
   readonly needs: readonly Prerequisite[];
   /** Resolves to false if a limit was exceeded. */
-  readonly run: (rounds: number | null) => Promise<boolean>;
+  readonly run: (rounds: number | null, options: CommandsOptions) => Promise<boolean>;
 }
 
 const SSHD: Prerequisite = { what: 'sshd', there: () => findSshd() !== null, from: 'openssh-server' };
@@ -39,13 +40,12 @@ const BENCHES: Readonly<Record<string, Bench>> = {
     run: async (rounds) => (await import('./status-bench.ts')).benchStatus(rounds ?? 9),
   },
   memory: { needs: [SSHD], run: async () => (await import('./memory-bench.ts')).benchMemory() },
-  store: { needs: [], run: async () => (await import('./store-bench.ts')).benchStore() },
+  commands: {
+    needs: [],
+    run: async (rounds, options) => (await import('./commands-bench.ts')).benchCommands(options, rounds ?? 3),
+  },
   watch: { needs: [], run: async (rounds) => (await import('./watch-bench.ts')).benchWatch(rounds ?? 30) },
   fleet: { needs: [], run: async (rounds) => (await import('./fleet-bench.ts')).benchFleet(rounds ?? 20) },
-  problems: { needs: [], run: async (rounds) => (await import('./problems-bench.ts')).benchProblems(rounds ?? 21) },
-  report: { needs: [], run: async () => (await import('./report-bench.ts')).benchReport() },
-  chat: { needs: [], run: async () => (await import('./chat-bench.ts')).benchChat() },
-  flood: { needs: [], run: async (rounds) => (await import('./flood-bench.ts')).benchFlood(rounds ?? 5) },
   recovery: {
     needs: [ROOT, SSHD, LXD],
     run: async (rounds) => (await import('./recovery-bench.ts')).benchRecovery(rounds ?? 9),
@@ -69,12 +69,14 @@ const BENCHES: Readonly<Record<string, Bench>> = {
   users: { needs: [ROOT], run: async (rounds) => (await import('./users-bench.ts')).benchUsers(rounds ?? 5) },
 };
 const DEFAULT = ['probe', 'memory'];
+const TEXT = { type: 'string' } as const;
+const OPTIONS = { rounds: TEXT, cli: TEXT, contents: TEXT, only: TEXT, via: TEXT, sizes: TEXT, rows: TEXT };
 
 // An interrupted round may still be waiting for a lab that is gone.
 process.exit(await main(process.argv.slice(2)));
 
 async function main(args: string[]): Promise<number> {
-  const { positionals, values } = parseArgs({ args, options: { rounds: { type: 'string' } }, allowPositionals: true });
+  const { positionals, values } = parseArgs({ args, options: OPTIONS, allowPositionals: true });
   const rounds = values.rounds === undefined ? null : Number(values.rounds);
   if (rounds !== null && !(Number.isInteger(rounds) && rounds > 0))
     return printUsageError('--rounds must be a positive integer');
@@ -93,7 +95,7 @@ async function main(args: string[]): Promise<number> {
     return printUsageError(`requires ${what}: apt-get install ${[...missing].map(({ from }) => from).join(' ')}`);
   }
   let met = true;
-  for (const bench of chosen) met = (await bench.run(rounds)) && met;
+  for (const bench of chosen) met = (await bench.run(rounds, values)) && met;
   return met ? 0 : 1;
 }
 

@@ -55,17 +55,6 @@ export function median(values: readonly number[]): number {
   return sorted.length % 2 === 1 ? upper : (upper + (sorted[middle - 1] ?? 0)) / 2;
 }
 
-/**
- * Returns the smallest value that is at least as large as this share of all values. `quantile(values, 0.99)` is the
- * p99.
- */
-export function quantile(values: readonly number[], share: number): number {
-  const sorted = [...values].sort((a, b) => a - b);
-  const found = sorted[Math.max(0, Math.ceil(share * sorted.length) - 1)];
-  if (found === undefined) throw new Error('no values');
-  return found;
-}
-
 export interface Series {
   readonly name: string;
   readonly ms: readonly number[];
