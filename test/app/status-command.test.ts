@@ -80,6 +80,18 @@ describe('status', () => {
     expect(lines[0]?.message.summary).toContain('probing 3 members');
   });
 
+  test.each(['explain', 'members'])('%s posts at most three progress messages for many slow clusters', async (line) => {
+    const clusters = ['a', 'b', 'c', 'd', 'e'].map((name) => ({ ...aCluster(), name: name as never }));
+    world = createWorld({ observation: healthy, clusters });
+    world.beforeProbe = async () => {
+      world.wakeAll();
+      await new Promise((resolve) => setImmediate(resolve));
+    };
+    const lines = await world.type('viewer', line);
+    expect(lines.filter(({ data }) => data === null)).toHaveLength(3);
+    expect(listData(lines)).toMatchObject(clusters.map(({ name }) => ({ cluster: name })));
+  });
+
   test('records each finding once when it appears and once when it clears', async () => {
     world = createWorld({ observation: downgradedAll() });
     await world.type('viewer', 'status prod', 'status prod');

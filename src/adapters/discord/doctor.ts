@@ -4,6 +4,7 @@
  */
 import { ChannelType, type APIChannel, type APIGuildMember, type APIRole } from 'discord.js';
 import type { DoctorCheck } from '../../app/context/deps.ts';
+import { checkChannels } from '../chat-common/check-channels.ts';
 import type { DiscordApi } from './api.ts';
 import { getErrorCode, toDeliveryFailure, getHttpStatus } from './errors.ts';
 import { DISCORD_DOCTOR, formatDuplicateCommandsHint, NO_SERVER, TOKEN_REFUSED } from './messages.ts';
@@ -43,12 +44,10 @@ export async function checkDiscord(deps: CheckDeps): Promise<readonly DoctorChec
     const guilds: GuildCache = new Map();
     const [guild, channels, commands] = await Promise.all([
       checkGuild(deps, bot),
-      Promise.all(
-        deps.channels.map(async (each) => ({
-          ...(await checkChannel(deps, bot, guilds, each)),
-          clusters: [each.cluster],
-        })),
-      ),
+      checkChannels(deps.channels, async (each) => ({
+        ...(await checkChannel(deps, bot, guilds, each)),
+        clusters: [each.cluster],
+      })),
       checkCommands(deps, bot),
     ]);
     return [

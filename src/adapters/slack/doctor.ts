@@ -4,6 +4,7 @@
  */
 import type { DoctorCheck } from '../../app/context/deps.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
+import { checkChannels } from '../chat-common/check-channels.ts';
 import type { SlackApi } from './api.ts';
 import type { Connection } from './connect.ts';
 import { getErrorCode, toDeliveryFailure } from './errors.ts';
@@ -27,7 +28,7 @@ export async function checkSlack(options: CheckOptions): Promise<readonly Doctor
   const [token, inbound] = await Promise.all([checkToken(options), checkInbound(options)]);
   if (token.scopes === null) return [token.check, inbound];
   const [channels, members] = await Promise.all([
-    Promise.all(listChannels(clusters).map((channel) => checkChannel(api, channel))),
+    checkChannels(listChannels(clusters), (channel) => checkChannel(api, channel)),
     Promise.all(groups.map((group) => checkGroup(api, group))),
   ]);
   const scopes = checkScopes(token.scopes, groups.length > 0);

@@ -7,6 +7,7 @@ import type { Clock, Log, Timers } from '../../ports/system.ts';
 import type { Transport } from '../../ports/transport.ts';
 import type { StopReason } from './timeout.ts';
 import type { ClientOptions, MemberClient } from './client.ts';
+import { yieldEventLoop } from './yield-event-loop.ts';
 import { type HostQueue, createHostQueue } from './host-queue.ts';
 
 export interface SshTransportOptions {
@@ -65,7 +66,11 @@ export function createSshTransport(options: SshTransportOptions): Transport {
   }
 
   return {
-    exec: (target, request) => getHostQueue(target.cluster, target.member.name).exec(target, request),
+    async exec(target, request) {
+      const outcome = await getHostQueue(target.cluster, target.member.name).exec(target, request);
+      await yieldEventLoop();
+      return outcome;
+    },
     close: async () => {
       shutdown.abort('closed' satisfies StopReason);
       for (const hostQueue of hostQueues.values()) hostQueue.close();

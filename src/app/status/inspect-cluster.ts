@@ -31,6 +31,7 @@ export interface ClusterInspection {
 }
 
 const PROGRESS_AFTER_MS = 2000;
+const MAX_PROGRESS_CARDS = 3;
 
 export async function inspectCluster(
   ctx: CommandContext,
@@ -61,6 +62,24 @@ export async function inspectCluster(
       await ctx.edit(card, { message: probeFinishedMessage(cluster.name), data: null });
     },
   };
+}
+
+/**
+ * Inspects the clusters concurrently. Only the first few that are slow get a progress card, because a channel accepts
+ * about one message per second.
+ */
+export function inspectClusters(
+  ctx: CommandContext,
+  clusters: readonly ClusterConfig[],
+  policy: ProbePolicy = REPORT_POLICY,
+): readonly Promise<ClusterInspection>[] {
+  let progressCards = 0;
+  const post: CommandContext['post'] = (rendered, thread) => {
+    if (rendered.interim !== true) return ctx.post(rendered, thread);
+    progressCards += 1;
+    return progressCards > MAX_PROGRESS_CARDS ? Promise.resolve(null) : ctx.post(rendered, thread);
+  };
+  return clusters.map((cluster) => inspectCluster({ ...ctx, post }, cluster, policy));
 }
 
 /** Concurrent commands can share one probe, which is recorded only once. */

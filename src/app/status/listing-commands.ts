@@ -2,6 +2,7 @@
  * Implements `members`, `instances`, `warnings` and `operations`. Each probes the cluster first, which shows the members
  * that can be asked without starting or waiting for a daemon, and those whose part of the answer is unknown.
  */
+import pLimit from 'p-limit';
 import type { Action, Message } from '../../chat/message.ts';
 import {
   fitToChat,
@@ -27,9 +28,12 @@ import type { ReadTarget } from '../../probe/member-reader.ts';
 import { buildCommandActions } from '../button-tokens/command-button.ts';
 import { selectClusters } from '../context/cluster-lookup.ts';
 import type { CommandContext } from '../context/command-context.ts';
-import { inspectCluster, type ClusterInspection } from './inspect-cluster.ts';
+import { inspectClusters, type ClusterInspection } from './inspect-cluster.ts';
 import { buildTextFile, formatLogsCommand, requireReader } from './logs-command.ts';
 import { getPackaging, type Packaging } from '../../domain/observation/packaging.ts';
+
+/** Each read has an SSH connection of its own, and a hundred handshakes at once stall the service. */
+const MAX_CONCURRENT_READS = 16;
 
 interface Card {
   readonly message: Message;
@@ -160,9 +164,10 @@ async function postCards(
   name: string | null,
   buildCard: (inspection: ClusterInspection, pkg: Packaging) => Promise<Card>,
 ): Promise<void> {
-  const pending = selectClusters(ctx, name).map(async (cluster) => {
-    const inspection = await inspectCluster(ctx, cluster);
-    return { inspection, card: await buildCard(inspection, getPackaging(inspection.diagnosis)) };
+  const limit = pLimit(MAX_CONCURRENT_READS);
+  const pending = inspectClusters(ctx, selectClusters(ctx, name)).map(async (inspecting) => {
+    const inspection = await inspecting;
+    return { inspection, card: await limit(buildCard, inspection, getPackaging(inspection.diagnosis)) };
   });
   await Promise.allSettled(pending);
   for (const result of pending) {

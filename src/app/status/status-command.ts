@@ -20,7 +20,7 @@ import {
   buildAcceptActions,
   getCommandLabel,
 } from '../button-tokens/command-button.ts';
-import { inspectCluster, type ClusterInspection } from './inspect-cluster.ts';
+import { inspectClusters, type ClusterInspection } from './inspect-cluster.ts';
 import { findActiveRun } from './active-run.ts';
 import { assessImpact } from '../../domain/problems/instances.ts';
 import { applyProbe } from '../problems/record-probe.ts';
@@ -33,7 +33,7 @@ import { STATUS_POLICY } from './probe-cluster.ts';
 
 /** Probes the clusters concurrently and posts their cards in configuration order. */
 export async function showStatus(ctx: CommandContext, name: string | null, sinceMs: number | null): Promise<void> {
-  const inspections = selectClusters(ctx, name).map((cluster) => inspectCluster(ctx, cluster, STATUS_POLICY));
+  const inspections = inspectClusters(ctx, selectClusters(ctx, name), STATUS_POLICY);
   await Promise.allSettled(inspections);
   for (const inspection of inspections) await postStatus(ctx, await inspection, sinceMs);
 }
@@ -77,7 +77,7 @@ async function postStatus(ctx: CommandContext, inspection: ClusterInspection, si
 }
 
 export async function explain(ctx: CommandContext, name: string | null): Promise<void> {
-  const inspections = selectClusters(ctx, name).map((cluster) => inspectCluster(ctx, cluster, STATUS_POLICY));
+  const inspections = inspectClusters(ctx, selectClusters(ctx, name), STATUS_POLICY);
   await Promise.allSettled(inspections);
   for (const pending of inspections) {
     const inspection = await pending;

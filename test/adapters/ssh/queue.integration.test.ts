@@ -8,6 +8,27 @@ const request = { text: 'true', timeoutMs: 20_000 };
 const LONG_TIMEOUT = { timeoutMs: 120_000 };
 
 describeEachClient((harness) => {
+  test('the outcomes of different members are returned in different turns of the event loop', async () => {
+    const server = await harness.serve({ onExec: () => undefined });
+    const transport = harness.transport();
+    const target = harness.world().target(server);
+    let turn = 0;
+    const countTurn = (): void => {
+      turn += 1;
+      counter = setImmediate(countTurn);
+    };
+    let counter = setImmediate(countTurn);
+    const pending = ['a', 'b', 'c'].map(async (cluster) => {
+      await transport.exec({ ...target, cluster: cluster as never }, request);
+      return turn;
+    });
+    await server.execAt(2);
+    await transport.close();
+    const turns = await Promise.all(pending);
+    clearImmediate(counter);
+    expect(new Set(turns).size).toBe(3);
+  });
+
   describe('commands on one member', () => {
     test('run one at a time, in the order in which they were requested', async () => {
       const held: ScriptedExec[] = [];
