@@ -28,7 +28,9 @@ export function sumCpuMs({ own, service }: Sample): number {
 }
 
 function compare(sample: Sample, base: Sample | undefined): number | undefined {
-  return base && sumCpuMs(sample) / Math.max(MIN_CPU_MS, sumCpuMs(base));
+  // The time of a repetition includes the work for the buttons.
+  if (base === undefined || sample.ackMs !== undefined) return undefined;
+  return sumCpuMs(sample) / Math.max(MIN_CPU_MS, sumCpuMs(base));
 }
 
 function isLight({ line }: Sample): boolean {
