@@ -4,7 +4,7 @@
  */
 import { dirname, join } from 'node:path';
 import { openDatabase } from '../../../../src/adapters/sqlite/driver.ts';
-import { DAY_MS } from '../../../../src/domain/time/units.ts';
+import { DAY_MS, HOUR_MS } from '../../../../src/domain/time/units.ts';
 import { openTeam } from '../../../simulator/fleet-team.ts';
 
 type Team = Awaited<ReturnType<typeof openTeam>>;
@@ -31,9 +31,10 @@ const ID = /\b([ri])0\d{5}\b/g;
 const TIMESTAMP = /\b1\d{12}\b/g;
 const LONG_NOTE = 'Störung im Rechenzentrum: 電源が落ちた, проверяем стойку 🔌 <b>|*_"x", '.repeat(25);
 
-async function playRun(team: Team, request: string, approval: string, minutes: number): Promise<void> {
+async function playRun(team: Team, request: string, decision: string, minutes: number): Promise<void> {
   await team.type('Ada', request);
-  await team.type('Ben', approval);
+  const [run] = await team.store.listRuns({ limit: 1 });
+  await team.type('Ben', `${decision} ${run.id}`);
   await team.watch(minutes);
 }
 
@@ -64,7 +65,9 @@ export const CONTENTS: Readonly<Record<string, Contents>> = {
         await team.type('Ada', `incident open prod "Ausfall Nr. ${count} 障害"`);
         for (const note of [LONG_NOTE, 'größer als gedacht']) await team.type('Ada', `incident note ${note}`);
         await team.type('Ada', 'incident resolve');
-        await playRun(team, 'reboot prod --stop-instances --reason "Kernel für März"', 'reject später', 0);
+        await playRun(team, 'reboot prod --stop-instances --reason "Kernel für März"', 'reject', 1);
+        // Otherwise the next incident would reopen this one.
+        team.skip(2 * HOUR_MS);
       }
       await playOutage(team, 'm5', [LONG_NOTE, LONG_NOTE]);
       await playRun(team, 'reboot prod m1 m2 --stop-instances', 'approve --confirm-stop 4', 8);
