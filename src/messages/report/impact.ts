@@ -16,6 +16,7 @@ import {
   type Outage,
   type Swimlane,
 } from '../../domain/incident/swimlanes.ts';
+import { listUnplannedOutages } from '../../domain/incident/unplanned-outages.ts';
 import { isHostDown } from '../../domain/problems/sightings.ts';
 import { expectedDowntime } from '../../domain/run/downtime.ts';
 import { movesInstances } from '../../domain/incident/interruptions.ts';
@@ -50,14 +51,30 @@ export function listIncidentImpact(subject: ReportSubject): readonly string[] {
 export function listRunImpact(subject: ReportSubject, run: Run): readonly string[] {
   if (run.startedAt === null) return ['The run has not started, so it has changed nothing.'];
   const downtimes = listDowntimes(subject.record.instances, subject.knownUntil);
-  const isExpected = (expectedDowntime(run.plan) ?? 'none') !== 'none';
-  const measured =
-    formatMeasuredDowntime(run) ?? (isExpected ? 'The downtime of the cluster API was not measured.' : null);
+  const lanes = buildSwimlanes(subject);
+  const unseen = lanes.filter(({ segments }) => segments.at(-1)?.state === 'unknown').map(({ member }) => member);
   return [
     ...(downtimes.length > 0 ? listStoppedInstances(subject, downtimes) : [formatUninterrupted(subject, run)]),
     ...[formatInstanceFate(run) ?? []].flat(),
-    ...(measured === null ? listApiSentences(subject, buildSwimlanes(subject)) : [measured]),
+    ...listRunDowntime(subject, run, lanes),
+    ...listUncountedHosts(subject),
+    ...(unseen.length === 0 ? [] : [`${listTruncated(unseen)} may be out of service: no probe has shown otherwise.`]),
   ];
+}
+
+/** A run measures only the interruptions that its own steps cause. */
+function listUncountedHosts(subject: ReportSubject): readonly string[] {
+  const lost = listUnplannedOutages(subject).filter(({ state }) => state === 'unreachable' || state === 'stopped');
+  const members = listTruncated([...new Set(lost.map(({ member }) => member))]);
+  if (lost.length === 0) return [];
+  return [`${members} also had an unplanned outage, which may have taken more instances down than are listed here.`];
+}
+
+function listRunDowntime(subject: ReportSubject, run: Run, lanes: readonly Swimlane[]): readonly string[] {
+  const measured = formatMeasuredDowntime(run);
+  if (measured !== null) return [measured];
+  if ((expectedDowntime(run.plan) ?? 'none') === 'none') return listApiSentences(subject, lanes);
+  return [...listMembers(subject, lanes), 'The downtime of the cluster API was not measured.'];
 }
 
 function formatUninterrupted({ interruptions }: ReportSubject, run: Run): string {

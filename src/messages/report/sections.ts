@@ -9,6 +9,7 @@ import { findFirstFault, getDetectionTime } from '../../domain/incident/post-mor
 import {
   isDowntime,
   measureGaps,
+  type Swimlane,
   type Outage,
   buildSwimlanes,
   getOutageDuration,
@@ -98,14 +99,24 @@ export function buildReportImpact(subject: ReportSubject): Impact {
       member: subject.cluster === null ? `${lane.cluster ?? '?'}/${lane.member}` : lane.member,
       out: lane.segments.every(({ state }) => state === 'unknown')
         ? 'not observed'
-        : lane.segments.some(isDowntime)
-          ? formatDurationRange(getMemberDowntime(lane, subject.gaps))
-          : 'none observed',
-      states: lane.segments
-        .map(({ state, from }) => `${STATE_LABELS[state]} ${formatTimestamp(from, subject)}`)
-        .join(' → '),
+        : formatMemberDowntime(subject, lane),
+      states: formatStateHistory(subject, lane),
     })),
   };
+}
+
+/** The state before the period has the time of the last probe that saw it, if that is earlier. */
+function formatStateHistory(subject: ReportSubject, { segments }: Swimlane): string {
+  const states = segments.map(({ state, from }, index) => {
+    const seenAt = index === 0 ? Math.min(from, segments[1]?.earliest ?? from) : from;
+    return `${STATE_LABELS[state]} ${formatTimestamp(seenAt, subject)}`;
+  });
+  return states.join(' → ');
+}
+
+function formatMemberDowntime({ gaps }: ReportSubject, lane: Swimlane): string {
+  if (lane.segments.some(isDowntime)) return formatDurationRange(getMemberDowntime(lane, gaps));
+  return lane.segments.at(-1)?.state === 'unknown' ? 'unknown' : 'none observed';
 }
 
 /** Says which time the durations do not cover. */

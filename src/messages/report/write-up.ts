@@ -14,7 +14,6 @@ import type { WriteUp } from '../../domain/incident/write-up.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { isByLockstep } from '../../domain/timeline/timeline.ts';
 import { capitalize, inflect, joinSentences, listAll, listTruncated, plural } from '../../text/grammar.ts';
-import { formatRecordedCountChange } from '../cards/run.ts';
 import { formatRunAction } from '../cards/values.ts';
 import { listStoryEvents } from '../story/events.ts';
 import { formatActor } from './common.ts';
@@ -77,14 +76,15 @@ function listInstanceEffect(subject: ReportSubject): readonly string[] {
   if (count > 0) return [`${plural(count, 'instance')} ${inflect(count, 'was', 'were')} down`];
   if (listStorageFailures(subject).length > 0) return ["the instances' storage had a fault"];
   const haveRun = downtimes.length > 0 && downtimes.every(({ condition }) => condition === 'unmanaged');
-  return haveRun && unlisted.length === 0 ? ['the instances kept running'] : [];
+  if (!haveRun || unlisted.length > 0) return [];
+  const wasCutOff = subject.record.problems.some(({ host }) => host === 'kept-running');
+  return [`the instances kept running${wasCutOff ? ', although users may have been unable to reach some' : ''}`];
 }
 
 function formatRepair(run: Run): string {
   const approvers = run.approvals.map(({ describedAs }) => formatActor(describedAs));
   const approval = approvers.length === 0 ? '' : `, with the approval of ${listAll(approvers)}`;
-  const action = `${formatActor(run.requesterDescribedAs)} ${formatRunAction(run, 'past')}${approval}.`;
-  return joinSentences(action, formatRecordedCountChange(run));
+  return `${formatActor(run.requesterDescribedAs)} ${formatRunAction(run, 'past')}${approval}.`;
 }
 
 const MAX_CAUSES = 3;
@@ -103,7 +103,7 @@ function draftCause(subject: ReportSubject, incident: Incident): string {
 /** The findings that name their own cause. Any other is quoted with its time, because its title is in the present tense. */
 const EXPLANATIONS: Readonly<Partial<Record<ProblemKind, string>>> = {
   'stale-counter':
-    'After the downgrade, the cluster database still recorded the API extensions of the newer version, so the daemons refused to start.',
+    'After the downgrade, the cluster database still recorded the features (API extensions) of the newer version, so the older daemons refused to start.',
   'schema-newer': 'A newer version had migrated the cluster database, which the older daemons could not read.',
 };
 
