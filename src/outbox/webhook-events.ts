@@ -22,6 +22,8 @@ const RETRY_BACKOFF_MS = 1_000;
 const MAX_RETRY_BACKOFF_MS = 5 * 60_000;
 /** An event that could not be delivered for this long is dropped, unless it is still needed. */
 const MAX_EVENT_AGE_MS = DAY_MS;
+/** After a long failure of the receiver, reading the whole backlog for every attempt would stall the service. */
+const ENTRIES_PER_ROUND = 200;
 
 const EVENTS: Readonly<Partial<Record<TimelineKind, WebhookEventName>>> = {
   'incident-opened': 'incident.opened',
@@ -147,7 +149,9 @@ export function createWebhookDeliverer(
     if (progress.cursor < 0) await loadCursor();
     const waitMs = progress.retryAt - clock.monotonicMs();
     if (progress.attempts > 0 && waitMs > 0) return { inMs: waitMs, isStuck: true };
-    const entries = await store.listTimeline({ after: progress.cursor });
+    const head = (await store.timelineHead())?.sequence ?? 0;
+    const until = Math.min(head, progress.cursor + ENTRIES_PER_ROUND);
+    const entries = await store.listTimeline({ after: progress.cursor, until });
     for (const entry of entries) {
       if (stopping.aborted) return null;
       const name = findEventName(entry);
@@ -175,7 +179,8 @@ export function createWebhookDeliverer(
         return { inMs, isStuck: true };
       }
     }
-    progress.cursor = entries.at(-1)?.sequence ?? progress.cursor;
-    return null;
+    progress.cursor = Math.max(progress.cursor, until);
+    // The pause lets other work run between the rounds.
+    return until < head ? { inMs: 1, isStuck: false } : null;
   };
 }

@@ -48,6 +48,15 @@ test('skips a reminder that is outdated', async () => {
   expect(received.map(({ event }) => event)).toEqual(['incident.resolved']);
 });
 
+test('sends a backlog that takes several rounds, and skips none of it', async () => {
+  const { received, append, start } = await setUp();
+  await (await start()).stop();
+  for (let sequence = 1; sequence <= 650; sequence += 1)
+    await append([200, 201, 650].includes(sequence) ? 'incident-resolved' : 'note');
+  await start();
+  expect(received.map(({ event }) => event)).toEqual(Array(3).fill('incident.resolved'));
+});
+
 test('sends each event once and in order, also across a restart, and none from before the webhook was set', async () => {
   const { received, append, start } = await setUp();
   await append('incident-opened');
