@@ -28,6 +28,7 @@ import { checkReportForm, loadReportForm } from './report-form.ts';
 const MAX_CHOICES = 25;
 const MAX_LABEL_LENGTH = 100;
 const MAX_RUNS = 100;
+const MAX_RESOLVED_INCIDENTS = 100;
 
 type ChatApiDeps = Pick<AppDeps, 'store' | 'clusters' | 'clock' | 'log' | 'tokenKey' | 'codeVersion'>;
 
@@ -118,9 +119,11 @@ async function runChoices(deps: ChatApiDeps, person: Person): Promise<readonly C
 }
 
 async function incidentChoices(deps: ChatApiDeps, person: Person): Promise<readonly Choice[]> {
-  const incidents = await listVisibleIncidents({ deps, person });
-  const open = incidents.filter(({ state }) => state !== 'resolved');
-  const resolved = incidents.filter(({ state }) => state === 'resolved');
+  const open = await listVisibleIncidents({ deps, person }, { states: UNRESOLVED_STATES });
+  const resolved = await listVisibleIncidents(
+    { deps, person },
+    { states: ['resolved'], limit: MAX_RESOLVED_INCIDENTS },
+  );
   return [...open, ...resolved].map(({ id, cluster, state, title }) => choice(id, `${cluster}, ${state}: ${title}`));
 }
 

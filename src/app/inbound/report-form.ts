@@ -16,7 +16,7 @@ import type { CommandContext } from '../context/command-context.ts';
 import type { AppDeps } from '../context/deps.ts';
 import { replyWithProblem } from '../context/error-replies.ts';
 import { findRoleRefusal } from '../context/role-checks.ts';
-import { findVisibleIncident, listVisibleIncidents } from '../incident/choose-incident.ts';
+import { findVisibleIncident, listVisibleIncidentIds } from '../incident/choose-incident.ts';
 import { listLengthErrors, loadWriteUp, refuseReportEdit, saveReport } from '../incident/edit-report.ts';
 import { formatEditReportLine } from '../incident/incident-actions.ts';
 import type { ExportDeps } from '../incident/timeline-export.ts';
@@ -61,9 +61,13 @@ export async function loadReportForm(
   // An edit that comes after this is one that the form may not show.
   const head = await deps.store.timelineHead();
   const line = await loadTokenCommand(deps, token);
-  const incident = (await listVisibleIncidents({ deps, person })).find(({ id }) => formatEditReportLine(id) === line);
+  const ids = await listVisibleIncidentIds({ deps, person });
+  const incident = await findVisibleIncident(
+    { deps, person },
+    ids.find((id) => formatEditReportLine(id) === line) ?? null,
+  );
   const cluster = findCluster(deps, incident?.cluster ?? '');
-  if (incident === undefined || cluster === undefined) return null;
+  if (incident === null || cluster === undefined) return null;
   if (findRoleRefusal(person, 'operate', cluster) !== null) return null;
   const texts = toWriteUpText(await loadWriteUp(deps, incident));
   const inputs = WRITE_UP_FIELDS.map((field) => buildInput(field, normalizeField(field, texts[field])));

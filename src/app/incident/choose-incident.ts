@@ -3,7 +3,7 @@
  * it is the incident of the current thread, that of the channel's cluster, or the only one of the command's place
  * in a matching state. Incidents of clusters that the user may not view are treated as nonexistent.
  */
-import { type ClusterName, INCIDENT_ID_PATTERN, requireIncidentId } from '../../domain/common/ids.ts';
+import { type ClusterName, INCIDENT_ID_PATTERN, type IncidentId, requireIncidentId } from '../../domain/common/ids.ts';
 import {
   type Incident,
   type IncidentState,
@@ -77,6 +77,10 @@ export function listVisibleIncidents(viewer: Viewer, query: IncidentQuery = {}):
   return viewer.deps.store.listIncidents({ ...query, clusters: listClusterNames(viewer) });
 }
 
+export function listVisibleIncidentIds(viewer: Viewer): Promise<readonly IncidentId[]> {
+  return viewer.deps.store.listIncidentIds(listClusterNames(viewer));
+}
+
 export async function findVisibleIncident(viewer: Viewer, id: string | null): Promise<Incident | null> {
   const isId = id !== null && INCIDENT_ID_PATTERN.test(id);
   const incident = isId ? await viewer.deps.store.findIncident(requireIncidentId(id)) : null;
@@ -103,7 +107,7 @@ export async function chooseIncident(
 ): Promise<Result<Incident, RenderedMessage>> {
   if (selector.id !== null) {
     const exact = await findVisibleIncident(ctx, selector.id);
-    return exact === null ? findByPrefix(await listVisibleIncidents(ctx), selector.id, selector.command) : ok(exact);
+    return exact === null ? findByPrefix(ctx, selector.id, selector.command) : ok(exact);
   }
   const all = await listCurrentIncidents(ctx);
   return chooseAmong(ctx, selector.cluster === null ? await withoutFollowers(ctx, all) : all, selector);
@@ -145,7 +149,7 @@ export async function chooseIncidentWithText(
     const isImplied = selector.id === null && selector.cluster === null;
     return chosen.ok ? ok({ incident: chosen.value, freeText, isImplied }) : chosen;
   }
-  const ids = await ctx.deps.store.listIncidentIds(listClusterNames(ctx));
+  const ids = await listVisibleIncidentIds(ctx);
   const first = parseLeadingId('incident', freeText, ids);
   const named = first?.kind === 'id' ? await findVisibleIncident(ctx, first.id) : null;
   if (first?.kind === 'id' && named !== null) return ok({ incident: named, freeText: first.rest });
@@ -306,19 +310,19 @@ function findImpliedIncident(ctx: CommandContext, all: readonly Incident[]): Inc
   return all.find((each) => each.state !== 'resolved' && each.cluster === cluster?.name);
 }
 
-function findByPrefix(all: readonly Incident[], id: string, command: string): Result<Incident, RenderedMessage> {
-  const matching = all.filter((each) => each.id === id || each.id.startsWith(id));
-  const exact = matching.find((each) => each.id === id) ?? matching[0];
-  if (exact !== undefined && (matching.length === 1 || exact.id === id)) return ok(exact);
-  if (exact !== undefined) {
+async function findByPrefix(viewer: Viewer, id: string, command: string): Promise<Result<Incident, RenderedMessage>> {
+  const ids = await listVisibleIncidentIds(viewer);
+  const found = await Promise.all(
+    ids.filter((each) => each.startsWith(id)).map((each) => viewer.deps.store.findIncident(each)),
+  );
+  const matching = found.filter((incident) => incident !== null);
+  const [first] = matching;
+  if (first !== undefined && matching.length === 1) return ok(first);
+  if (first !== undefined) {
     const text = formatAmbiguousIncidentPrefix(id, matching);
     return err(renderProblem({ code: 'ambiguous-incident', text, next: unprefixedCommand(`${command} <incident>`) }));
   }
-  return err(unknownIncidentError(id, suggest(id, listIds(all)), command));
-}
-
-function listIds(all: readonly Incident[]): readonly string[] {
-  return all.map(({ id }) => id);
+  return err(unknownIncidentError(id, suggest(id, ids), command));
 }
 
 function unknownIncidentError(id: string, suggestion: string | null, command: string): RenderedMessage {
