@@ -63,8 +63,8 @@ interface ArchiveRange {
 }
 
 /** Target number of entries per archive, which keeps the delete transaction short. */
-const MAX_ENTRIES = 2_000;
-const BATCH_SIZE = 500;
+const MAX_ENTRIES = 1_000;
+const BATCH_SIZE = 250;
 
 export async function archiveTimeline(
   connection: Connection,
