@@ -46,6 +46,7 @@ import { buildHelpNotes, openSetup, printConfigurationHint, type Setup } from '.
 import { parseOptionsOnly } from '../shared/options.ts';
 import { formatCommandWithPaths } from '../shared/shell-hints.ts';
 import { createShutdownSignal } from '../shared/signals.ts';
+import { preferSmallHeap } from '../shared/small-heap.ts';
 
 const USAGE = formatShellUsage('console');
 /**
@@ -81,6 +82,8 @@ export async function consoleCommand(args: readonly string[], failpoints = creat
 }
 
 async function runConsole(setup: Setup, options: ConsoleOptions, failpoints: Failpoints): Promise<number> {
+  // Unlike an attached console, this one exports the whole history.
+  await preferSmallHeap();
   const terminal = openConsoleTerminal({ json: options.json, filesDirectory: join(setup.dataDir, 'exports') });
   const { chat, output, isInteractive } = terminal;
   const started = await openLockstep(setup, chat, { failpoints, output });

@@ -80,7 +80,7 @@ export async function enterInShell(site: Site, line: Line): Promise<Outcome> {
   let errors = '';
   child.stderr.on('data', (chunk) => (errors += String(chunk)));
   child.stdout.resume();
-  child.stdin.end();
+  child.stdin.end(line.input);
   const ended = Promise.all([once(child, 'close'), readText(child.stdio[3])]);
   if (line.until !== undefined) await readUntil(child, line.until).then(() => child.kill());
   const [[code], usage] = await ended;

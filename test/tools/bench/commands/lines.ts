@@ -17,6 +17,7 @@ export interface Line {
   readonly isFixed?: true;
   /** For a command that keeps running: the output at which the time ends. */
   readonly until?: RegExp;
+  readonly input?: string;
   /** What happens to a fifth of the instances of `prod` before the line. */
   readonly instances?: 'stop' | 'start';
 }
@@ -50,6 +51,7 @@ const ENTRIES: readonly (string | Line | readonly (string | Line)[])[] = [
   { text: 'rehearsal --scenario healthy --dir trial', until: /is running/, ...FIXED },
   { text: 'start', until: /Discord: connected/, only: ['shell'] },
   { text: 'console --config bench.yaml', only: SHELL },
+  { text: 'console --json --config bench.yaml', input: 'timeline prod --format md\n', only: ['shell'], readsAll: true },
   { text: 'config validate', only: ['shell'] },
   { text: 'config reload', only: ['shell+service'] },
   { text: 'trust prod', only: ['shell'] },

@@ -60,7 +60,8 @@ function listTargets(versionMs: number | undefined): readonly Target[] {
     {
       title: 'Memory of a full export, in MB',
       limit: 250,
-      measure: ({ line, own }) => (line.readsAll && getCommandName(line) === 'timeline' ? own?.mb : undefined),
+      measure: ({ line, own }) =>
+        line.readsAll && (line.input ?? line.text).startsWith('timeline') ? own?.mb : undefined,
     },
     {
       title: 'Help, Tab and calls to the service: CPU time of the command / lockstep --version',
