@@ -81,7 +81,7 @@ export async function benchCommands(options: CommandsOptions, rounds: number): P
     const plan = { ...shared, vias: size.endsWith('-10') && options.via === undefined ? AT_TEN_TIMES : vias };
     const cleanup: Cleanup = [];
     try {
-      samples.push(...(await measureSize(cleanup, await openStage(cleanup, plan, size, join(disk.path, size)))));
+      await measureSize(cleanup, await openStage(cleanup, plan, size, join(disk.path, size)), samples);
     } catch (error) {
       console.log(`FAILED ${size}:`, error);
       isComplete = false;
@@ -129,9 +129,10 @@ function writeConfig({ directory, members, chats }: Stage, more: object): void {
   writeFileSync(join(directory, 'bench.yaml'), text);
 }
 
-async function measureSize(cleanup: Cleanup, stage: Stage): Promise<readonly Sample[]> {
+/** Adds to `samples` as it goes, so that they are printed even after an error. */
+async function measureSize(cleanup: Cleanup, stage: Stage, samples: Sample[]): Promise<void> {
   const inShell: Enter = (line) => enterInShell(stage, line);
-  const samples = await measureScripts(stage, 'shell', inShell);
+  samples.push(...(await measureScripts(stage, 'shell', inShell)));
   const processes: Cleanup = [];
   cleanup.push(() => closeAll(processes));
   const service = startService(processes, stage);
@@ -145,14 +146,13 @@ async function measureSize(cleanup: Cleanup, stage: Stage): Promise<readonly Sam
   };
   for (const enter of [ways.slack, ways.discord]) await enter({ text: BUTTON.after });
   for (const [via, enter] of Object.entries(ways)) samples.push(...(await measureScripts(serving, via, enter)));
-  for (const { line, via } of findSlowest(samples)) {
+  for (const { line, via } of findSlowest(samples.filter(({ size }) => size === stage.size))) {
     const work = measureLine(serving, line, via, ways[via]);
     samples.push(await withPresses(stage, work));
   }
   await closeAll(processes);
   if (isSelected(stage, START_JOB, 'job')) samples.push(start);
   if (isSelected(stage, ARCHIVE_JOB, 'job')) samples.push(...(await measureArchiving(processes, stage)));
-  return samples;
 }
 
 async function withPresses({ chats }: Stage, work: Promise<Sample>): Promise<Sample> {
@@ -196,7 +196,7 @@ async function measureLine(stage: Stage, line: Line, via: Interface, enter: Ente
   const text = line.text.replace(NEWEST_RUN, () => selectValue(stage, 'SELECT id FROM run ORDER BY ordinal DESC'));
   await stage.service?.takeUsage();
   const from = performance.now();
-  const outcome = await enter({ ...line, text });
+  const outcome = await enter({ ...line, text }).catch((error: unknown) => ({ failure: String(error) }));
   const wallMs = performance.now() - from;
   return { ...outcome, line, via, size: stage.size, wallMs, service: await stage.service?.takeUsage() };
 }

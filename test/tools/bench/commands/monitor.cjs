@@ -35,7 +35,8 @@ function monitorService() {
   const wrapChat = (chat) => {
     let problem = null;
     const post = (address, card, id) => {
-      if (card.data?.kind === 'problem') problem = card.data;
+      // Only the user who keeps pressing a button reaches the rate limit.
+      if (card.data?.kind === 'problem' && card.data.code !== 'too-many-commands') problem = card.data;
       return chat.post(address, card, id);
     };
     const start = (api) => {
