@@ -25,6 +25,7 @@ import {
 } from './commands/interfaces.ts';
 import {
   ARCHIVE_JOB,
+  ignoresService,
   INTERFACES,
   type Interface,
   type Line,
@@ -100,6 +101,7 @@ function select(list: string | undefined, all: readonly string[]): readonly stri
 
 function isSelected({ size, vias, only }: Stage, line: Line, via: Interface): boolean {
   if (!listInterfaces(line).includes(via) || (line.isFixed && size !== 'usual')) return false;
+  if (via === 'shell+service' && size !== 'usual' && ignoresService(line)) return false;
   return line === VERSION || (vias.includes(via) && only.test(line.text));
 }
 

@@ -129,6 +129,11 @@ export function listInterfaces(line: Line): readonly Interface[] {
   return line.only ?? INTERFACES.filter((via) => !impossible.includes(via));
 }
 
+/** Whether the shell does the same work with a service as without one. */
+export function ignoresService(line: Line): boolean {
+  return listInterfaces(line).includes('shell') && !['status', 'console'].includes(getCommandName(line));
+}
+
 export function needsApprover(line: Line): boolean {
   return COMMANDS.some(({ name, role }) => name === getCommandName(line) && role === 'approve');
 }
