@@ -67,6 +67,8 @@ export function createSshTransport(options: SshTransportOptions): Transport {
 
   return {
     async exec(target, request) {
+      // The probes of a whole fleet start together. A run's call must enter its queue at once.
+      if (request.yields === true) await yieldEventLoop();
       const outcome = await getHostQueue(target.cluster, target.member.name).exec(target, request);
       await yieldEventLoop();
       return outcome;

@@ -1,6 +1,6 @@
 /**
- * Spreads work over the turns of the event loop. The answers of 300 members arrive in bursts. Parsing, diagnosing and
- * recording a whole burst at once would keep the chats' buttons waiting for up to a second.
+ * Spreads work over the turns of the event loop. A command about 100 clusters sends 300 probes, whose answers arrive in
+ * bursts. Sending, parsing or diagnosing them all at once would keep the chats' buttons waiting for up to a second.
  */
 import { setImmediate } from 'node:timers/promises';
 

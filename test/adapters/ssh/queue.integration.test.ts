@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { yieldEventLoop } from '../../../src/adapters/ssh/yield-event-loop.ts';
 import { describeEachClient } from '../../support/ssh/harness.ts';
 import type { ScriptedExec } from '../../support/ssh/ssh-server.ts';
 import { createManualTimers } from '../../support/ssh/system.ts';
@@ -19,7 +20,7 @@ describeEachClient((harness) => {
     };
     let counter = setImmediate(countTurn);
     const pending = ['a', 'b', 'c'].map(async (cluster) => {
-      await transport.exec({ ...target, cluster: cluster as never }, request);
+      await transport.exec({ ...target, cluster }, request);
       return turn;
     });
     await server.execAt(2);
@@ -58,13 +59,10 @@ describeEachClient((harness) => {
         await transport.exec(target, { ...request, yields });
         order.push(name);
       };
-      await Promise.all([
-        send('running probe', true),
-        send('probe 1', true),
-        send('probe 2', true),
-        send('step 1', false),
-        send('step 2', false),
-      ]);
+      const probes = [send('running probe', true), send('probe 1', true), send('probe 2', true)];
+      // Each probe enters the queue in a turn of its own.
+      await yieldEventLoop();
+      await Promise.all([...probes, send('step 1', false), send('step 2', false)]);
       expect([order, server.peakExecs()]).toEqual([['running probe', 'step 1', 'step 2', 'probe 1', 'probe 2'], 1]);
     });
 
