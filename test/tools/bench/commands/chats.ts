@@ -69,10 +69,13 @@ export async function startChats(cleanup: Cleanup, directory: string) {
     },
     channels: { slack: SLACK.channel, discord: DISCORD.channel },
     principals: [`slack:group:${GROUP}`, `discord:role:${ROLE}`],
-    type(platform: Platform, text: string): void {
+    /** Rejects if Slack cannot deliver the command, as after a stall that has cost the service its socket. */
+    async type(platform: Platform, text: string): Promise<void> {
       const user = typists[(sent += 1) % typists.length];
-      if (platform === 'slack') slack.command(user.slack, SLACK.channel, text);
-      else discord.slash(user.discord, DISCORD.channel, 'ask', { text });
+      if (platform === 'discord') return void discord.slash(user.discord, DISCORD.channel, 'ask', { text });
+      await slack.sockets.connected(1);
+      const ack = await slack.command(user.slack, SLACK.channel, text).ack;
+      if (ack.kind === 'failed') throw new Error(ack.reason);
     },
     pressDuring: (work: Promise<unknown>): Promise<number[]> =>
       Promise.all([pressDuring(work, pressSlack), pressDuring(work, pressDiscord)]),

@@ -32,7 +32,7 @@ export interface Outcome {
 }
 
 const MONITOR = fileURLToPath(new URL('monitor.cjs', import.meta.url));
-export const TIMEOUT_MS = 300_000;
+export const TIMEOUT_MS = 120_000;
 /** For these commands, 2 means a critical cluster, and 3 an error. */
 const PLUGINS = ['status', 'check', 'ok-to-stop'];
 /** These commands load the chat tokens. The others would only pay for reading the certificate. */
@@ -125,8 +125,7 @@ export function startService(cleanup: Cleanup, site: Site) {
       return receive('usage');
     },
     async enterInChat(platform: Platform, { text }: Line): Promise<Outcome> {
-      site.chats.type(platform, text);
-      const { problem } = await receive('handled');
+      const [{ problem }] = await Promise.all([receive('handled'), site.chats.type(platform, text)]);
       return { failure: problem?.text ?? null };
     },
   };
