@@ -174,7 +174,7 @@ describe.each(['slack', 'discord'] as const)('the form in %s', (platform) => {
     await openForm('ada');
     await save('ada', {
       Cause: 'A strip\r\ntripped. password=hunter22',
-      'Follow-ups': '- Ben: label it\r\n* test the UPS',
+      'Follow-ups': '- @Ben: label it\r\n* test the UPS',
     });
     const saved = await load();
     expect(saved).toMatchObject({ title: 'no member answers', summary: 'cable replaced' });

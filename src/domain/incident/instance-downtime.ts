@@ -211,12 +211,13 @@ const AUTOSTART_MS = 10 * MINUTE_MS;
 
 /**
  * Lists the instances that no probe has found affected, although their host has booted since its problem began. That
- * happens if Lockstep could reach no member.
+ * happens if Lockstep could reach no member. Otherwise the records have named those that ran, and a user started the rest.
  */
 function listRebooted({ problems, instances }: Owned, { observation }: InstanceProbe): readonly OwnedInstance[] {
   const { endedAt, members } = observation;
   const known = new Set(instances.map(({ name }) => name));
   const firstProblems = new Map(problems.toReversed().map((problem) => [problem.member, problem]));
+  if (!members.every(({ member }) => firstProblems.has(member))) return [];
   return members.flatMap(({ member, facts }) =>
     (facts?.instances?.running ?? []).flatMap(({ name, ageMs = Infinity, afterBootMs = Infinity }) => {
       const { from = Infinity, after } = firstProblems.get(member) ?? {};

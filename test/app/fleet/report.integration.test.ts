@@ -1,9 +1,11 @@
 /** A report gives a reader who was not there the facts that change its meaning. */
 import { expect, test } from 'vitest';
+import { findInstance, POWER_KEY } from '../../../src/simulator/model/evacuation.ts';
+import { submitRequest } from '../../../src/simulator/model/user-requests.ts';
 import { findScenario } from '../../../src/simulator/scenarios.ts';
 import { injectFault, repairHost } from '../../tools/explorer/hosts.ts';
 import { listChartErrors } from '../../tools/partitions/chart-rules.ts';
-import { listSummaryErrors, readSummary } from '../../tools/partitions/summary-rules.ts';
+import { listSummaryErrors, readSummary, readTable } from '../../tools/partitions/summary-rules.ts';
 import { startTeam } from './team.ts';
 
 async function readLastSummary(team): Promise<string> {
@@ -69,6 +71,22 @@ test.for([
   expect(summary).toContain(`## Cause\n\nm2 ${cause}.`);
   expect(summary).toMatch(new RegExp(`^\\| db2, web2 \\| .* \\| about 10 min \\| ${risk} \\|$`, 'm'));
   expect(summary.includes('m2 is down')).toBe(title === 'is down');
+});
+
+test('an instance that its user starts just after its host has returned was not down', async () => {
+  const team = await startTeam('prod');
+  const site = team.sites.prod;
+  const { instance } = findInstance(site.world, 'db2');
+  Object.assign(instance, { pid: null, config: { [POWER_KEY]: 'STOPPED' } });
+  await team.watch(1);
+  injectFault(site, site.member('m2'), 'power loss');
+  await team.watch(4);
+  repairHost(site, site.member('m2'));
+  await team.wait(20);
+  submitRequest(site.world, { kind: 'start', instance: 'db2', durationMs: 1000 });
+  await team.watch(4);
+  expect(instance.pid).not.toBeNull();
+  expect(readTable(await readLastSummary(team), '| Instances |').map(([names]) => names)).toEqual(['web2']);
 });
 
 test('a downgrade that is repaired within a minute has one cause, and the run has the credit', async () => {

@@ -125,7 +125,7 @@ test('an upgrade that pauses after its canary does not call that member unaffect
   await team.type('Ada', 'upgrade prod');
   const { stages, outage } = (await findNewestRun(team)).plan;
   const [canary, , last] = outage.order.flat();
-  let early;
+  let early: Promise<string>;
   const checked = stages.find(({ steps }) => steps[0].call.kind === 'check-upgraded');
   afterStage(team, checked, () => {
     early = findNewestRun(team).then((run) => team.readReport(run));
