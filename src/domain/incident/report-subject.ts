@@ -12,7 +12,7 @@ import type { Interruptions } from './interruptions.ts';
 import type { Run } from '../run/run.ts';
 import type { MemberState } from '../cluster/member-state.ts';
 import { getStepTraits } from '../run/step-traits.ts';
-import { getStepKind } from '../run/steps.ts';
+import { getStepKind, hasActed } from '../run/steps.ts';
 import type { ChainLink } from '../timeline/timeline-chain.ts';
 import { orderTimeline, type OrderedEntry } from '../timeline/timeline-order.ts';
 import { getReportedState, type TimelineEntry } from '../timeline/timeline.ts';
@@ -126,7 +126,7 @@ function markStops({ kind, entries, runs }: ReportSubjectInput): readonly Timeli
     for (const step of run.steps.filter(({ takenBy }) => takenBy === undefined)) {
       const key = `${step.member} ${step.startedAt}`;
       const stepKind = getStepKind(step);
-      if (stepKind === 'reboot' && step.state === 'done') states.set(key, 'stopped');
+      if (stepKind === 'reboot' && hasActed(step)) states.set(key, 'stopped');
       else if (kind === 'run' && run.state !== 'succeeded' && getStepTraits(stepKind).stopsDaemon)
         states.set(key, 'unknown');
     }

@@ -130,3 +130,9 @@ export function listInterruptedMembers(run: Run): readonly MemberName[] {
   });
   return [...new Set(stops.filter((step) => findReturn(steps, step) === undefined).map(({ member }) => member))];
 }
+
+/** Whether the step is known to have done its work itself. After a lost connection, `already` confirms an earlier attempt. */
+export function hasActed({ state, takenBy, note, attempts }: StepRecord): boolean {
+  const foundItDone = attempts <= 1 && note?.code === 'answer' && note.status === 'already';
+  return state === 'done' && takenBy === undefined && !foundItDone;
+}

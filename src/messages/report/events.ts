@@ -11,7 +11,7 @@ import type { ReportSubject } from '../../domain/incident/report-subject.ts';
 import { buildSwimlanes, findOutages, isDowntime } from '../../domain/incident/swimlanes.ts';
 import { listUnplannedOutages, type UnplannedOutage } from '../../domain/incident/unplanned-outages.ts';
 import type { StepKind } from '../../domain/plan/step-kinds.ts';
-import { listRunSteps } from '../../domain/run/steps.ts';
+import { hasActed, listRunSteps } from '../../domain/run/steps.ts';
 import type { OrderedEntry } from '../../domain/timeline/timeline-order.ts';
 import { type TimelineEntry, type TimelineKind, isByLockstep } from '../../domain/timeline/timeline.ts';
 import { inflect, listAll } from '../../text/grammar.ts';
@@ -113,7 +113,9 @@ function listLeadUp(subject: ReportSubject): readonly Event[] {
     .filter(({ id }) => !told.has(id))
     .map((run) => {
       const action =
-        run.state === 'succeeded' ? formatRunAction(run, 'past') : `began to ${formatRunAction(run, 'base')}`;
+        run.state === 'succeeded' && (run.endedAt ?? Infinity) <= findStart(subject, incident)
+          ? formatRunAction(run, 'past')
+          : `began to ${formatRunAction(run, 'base')}`;
       const reason = run.reason === null ? '' : `: “${run.reason}”`;
       const from = run.startedAt ?? run.createdAt;
       return { from, to: from, text: `${formatActor(run.requesterDescribedAs)} ${action}${reason}` };
@@ -131,11 +133,7 @@ const HOST_ACTIONS: Readonly<Partial<Record<StepKind, string>>> = {
 /** Has one event for each member on which the run has changed something. */
 function listHostEvents({ run }: ReportSubject): readonly Event[] {
   const steps =
-    run === null
-      ? []
-      : listRunSteps(run).filter(
-          ({ call, record }) => call.kind in HOST_ACTIONS && record.state === 'done' && record.takenBy === undefined,
-        );
+    run === null ? [] : listRunSteps(run).filter(({ call, record }) => call.kind in HOST_ACTIONS && hasActed(record));
   return groupBy(steps, ({ member }) => member).flatMap((own) => {
     const [first, last] = [own[0], own.at(-1)];
     if (first?.record.startedAt == null || last === undefined) return [];

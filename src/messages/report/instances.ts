@@ -7,6 +7,7 @@ import { type InstanceDowntime, listDowntimes, type Span } from '../../domain/in
 import type { ProblemRow } from '../../domain/incident/problem-rows.ts';
 import { measureRows } from '../../domain/incident/problem-series.ts';
 import type { ReportSubject } from '../../domain/incident/report-subject.ts';
+import { listUnplannedOutages } from '../../domain/incident/unplanned-outages.ts';
 import { isHostDown } from '../../domain/problems/sightings.ts';
 import type { DurationRange } from '../../domain/time/units.ts';
 import { capitalize, listTruncated } from '../../text/grammar.ts';
@@ -71,7 +72,11 @@ function formatDowntime(downtime: InstanceDowntime, formatRange: (range: Duratio
   return isMembersTime ? 'while the member was out of service' : (formatRange(duration) ?? 'unknown');
 }
 
-function createRiskAssessor({ record, run, runs }: ReportSubject): (downtime: InstanceDowntime) => string {
+function createRiskAssessor(subject: ReportSubject): (downtime: InstanceDowntime) => string {
+  const { record, run, runs } = subject;
+  const failed = new Set(
+    listUnplannedOutages(subject).flatMap(({ member, state }) => (state === 'unreachable' ? member : [])),
+  );
   const lostHosts = record.problems.filter(
     (problem) => problem.host === 'restarted' || (isHostDown(problem) && problem.host === undefined),
   );
@@ -82,6 +87,7 @@ function createRiskAssessor({ record, run, runs }: ReportSubject): (downtime: In
     spans.length > 0 && spans.every(({ after }) => after !== null && stepStarts.has(after));
   return ({ condition, spans }) => {
     if (condition === 'duplicated') return 'Two copies can corrupt a shared disk';
+    if (spans.some(({ member }) => failed.has(member))) return 'Unknown, because its host also had an unplanned outage';
     if (run !== null || isStoppedByRun(spans)) return 'None observed';
     if (condition === 'unknown') return 'Unknown';
     if (condition === 'unmanaged') return 'None observed';
