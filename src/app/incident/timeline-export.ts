@@ -88,8 +88,7 @@ async function loadFullRecord(
   let { instances } = record;
   for (const run of runs) {
     const measured = await findInterruptions(store, run);
-    if (measured !== undefined)
-      instances = addInterruptions(instances, measured, { from, hasRunEnded: run.endedAt !== null });
+    if (measured !== undefined) instances = addInterruptions(instances, measured, from, run);
   }
   return { ...record, instances };
 }

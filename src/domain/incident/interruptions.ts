@@ -12,12 +12,12 @@ import {
   toInstanceLabel,
   toProcessName,
 } from '../cluster/instances.ts';
-import { endStretch, type OwnedInstance, takeInstances } from './instance-downtime.ts';
+import { endStretch, type OwnedInstance, type Span, takeInstances } from './instance-downtime.ts';
 import { type AffectedInstance, mayBeStopped } from '../observation/known-problems.ts';
 import type { ClusterObservation } from '../observation/observation.ts';
 import type { Plan } from '../plan/plan.ts';
 import { listPlannedInstances } from '../plan/planned-instances.ts';
-import type { Run } from '../run/run.ts';
+import { isEnded, type Run } from '../run/run.ts';
 import { listRunSteps, type RunStep } from '../run/steps.ts';
 
 interface Process {
@@ -142,19 +142,23 @@ function mapLiveMoves(plan: Plan): ReadonlyMap<string, boolean> {
 
 /**
  * Adds to an incident's instances those that a run has kept down since `from`. Monitoring does not count what a run has
- * stopped, or counts it only once the run has ended.
+ * stopped, or counts it only once the run has ended. Of a run that began before the incident, a later interruption that
+ * has ended was planned.
  */
 export function addInterruptions(
   owned: readonly OwnedInstance[],
   { instances, probedAt }: Interruptions,
-  { from, hasRunEnded }: { readonly from: number; readonly hasRunEnded: boolean },
+  from: number,
+  run: Pick<Run, 'startedAt' | 'state'>,
 ): readonly OwnedInstance[] {
   const all = new Map(owned.map((instance) => [instance.name, instance]));
+  const isEarlier = (run.startedAt ?? Infinity) < from;
+  const counts = (span: Span): boolean => span.to >= from && (!isEarlier || (span.after ?? span.from) <= from);
   const overlapping = instances.filter(
-    ({ current, totals }) => current !== null || totals.some(({ spans }) => spans.some(({ to }) => to >= from)),
+    ({ current, totals }) => current !== null || totals.some(({ spans }) => spans.some(counts)),
   );
   for (const instance of overlapping)
-    all.set(instance.name, mergeInstance(instance, all.get(instance.name), hasRunEnded ? probedAt : null));
+    all.set(instance.name, mergeInstance(instance, all.get(instance.name), isEnded(run.state) ? probedAt : null));
   return [...all.values()];
 }
 

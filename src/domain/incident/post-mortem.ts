@@ -33,10 +33,12 @@ export function findFirstFault(subject: ReportSubject, openedAt: number): Timeli
   const { entries, onset, record } = subject;
   if (onset === null)
     return listCauses(subject).find((entry) => mayExplainIncident(entry) && entry.happenedAt <= openedAt);
-  const kinds = new Set<string | undefined>(record.problems.map(({ kind }) => kind));
-  const isOwn = ({ kind, finding, recordedAt, happenedAt }: TimelineEntry): boolean =>
+  const isOwn = ({ kind, finding, members, recordedAt, happenedAt }: TimelineEntry): boolean =>
     kind === 'finding-appeared' &&
-    kinds.has(finding) &&
+    record.problems.some(
+      ({ kind: own, member }) =>
+        own === finding && (member === null || members?.some((one) => one === member) !== false),
+    ) &&
     recordedAt >= onset - ONSET_MARGIN_MS &&
     happenedAt <= openedAt;
   return entries.map(({ entry }) => entry).find(isOwn);

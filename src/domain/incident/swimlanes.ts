@@ -6,6 +6,7 @@
  */
 import { getReportedState, type TimelineEntry } from '../timeline/timeline.ts';
 import type { MemberState } from '../cluster/member-state.ts';
+import { getStepKind, hasActed } from '../run/steps.ts';
 import type { DurationRange } from '../time/units.ts';
 import { ONSET_MARGIN_MS, type ReportSubject, type TimeRange } from './report-subject.ts';
 
@@ -30,7 +31,7 @@ export interface StateSegment extends ObservedEnds {
   readonly to: number;
   /** The sequence number of the timeline entry that reports the state. */
   readonly sequence: number;
-  /** The member was in this state before the incident began, and has none of the incident's problems. */
+  /** The member has none of the incident's problems, and was in this state before it began or for a planned reboot. */
   readonly isUnrelated?: true;
 }
 
@@ -80,12 +81,15 @@ function buildSwimlane(
   cluster: string | null,
   member: string,
   entries: readonly TimelineEntry[] | undefined,
-  { kind, range: whole, lastProbeAt, onset, record }: ReportSubject,
+  { kind, range: whole, lastProbeAt, onset, record, runs }: ReportSubject,
 ): Swimlane {
   if (whole === null || entries === undefined) return { cluster, member, segments: [] };
   // An incident's timeline also has the older findings that were open, but their downtime is not the incident's.
   const range = { ...whole, from: Math.min(whole.to, Math.max(whole.from, (onset ?? -Infinity) - ONSET_MARGIN_MS)) };
   const isAffected = onset === null || record.problems.some((problem) => problem.member === member);
+  const reboots = runs
+    .flatMap(({ steps }) => steps)
+    .filter((step) => step.member === member && getStepKind(step) === 'reboot' && hasActed(step));
   const segments: StateSegment[] = [];
   const changes = listStateChanges(entries);
   for (const [at, { state, happenedAt, since, sequence }] of changes.entries()) {
@@ -107,7 +111,8 @@ function buildSwimlane(
     const isStartObserved = (changes[at - 1]?.state ?? 'unknown') !== 'unknown' && lastSeenBefore >= bound;
     const isEndObserved = next !== undefined && next.state !== 'unknown' && next.happenedAt <= range.to;
     const segment = { state, from, earliest, until, to, sequence, isStartObserved, isEndObserved };
-    const isUnrelated = !isAffected && isDownState(state) && happenedAt < range.from;
+    const isPlanned = reboots.some(({ startedAt, endedAt }) => (startedAt ?? to) < to && (endedAt ?? from) >= from);
+    const isUnrelated = !isAffected && isDownState(state) && (happenedAt < range.from || isPlanned);
     segments.push(isUnrelated ? { ...segment, isUnrelated } : segment);
   }
   return { cluster, member, segments };

@@ -67,7 +67,7 @@ function listUncountedHosts(subject: ReportSubject): readonly string[] {
   const lost = listUnplannedOutages(subject).filter(({ state }) => state === 'unreachable' || state === 'stopped');
   const members = listTruncated([...new Set(lost.map(({ member }) => member))]);
   if (lost.length === 0) return [];
-  return [`${members} also had an unplanned outage, which may have taken more instances down than are listed here.`];
+  return [`The outage of ${members} was not planned, and may have taken more instances down than are listed here.`];
 }
 
 function listRunDowntime(subject: ReportSubject, run: Run, lanes: readonly Swimlane[]): readonly string[] {

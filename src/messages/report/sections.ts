@@ -83,7 +83,8 @@ export function buildReportImpact(subject: ReportSubject): Impact {
   const unrelated = lanes
     .filter(({ segments }) => segments.some(({ isUnrelated }) => isUnrelated))
     .map(
-      ({ member }) => `${member} was already out of service or unreachable before this incident, which is not counted.`,
+      ({ member }) =>
+        `${member} was out of service or unreachable before this incident or for a planned reboot, which is not counted.`,
     );
   const restarted = listRestartedMembers(subject);
   const out = wasUnreachable ? 'out of service or unreachable' : 'out of service';

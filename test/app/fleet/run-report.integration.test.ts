@@ -97,9 +97,28 @@ test("an outage during a pause is among the events, and the hosts' reboots are n
   await hosts.resume();
   expect(await hosts.readState()).toBe('succeeded');
   const report = await readRunReport(team);
-  expect(readImpact(report)).toContainEqual(expect.stringMatching(/^m3 also had an unplanned outage/));
+  expect(readImpact(report)).toContainEqual(expect.stringMatching(/^The outage of m3 was not planned/));
   const events = readTable(report, '| Time |').map(([, event]) => event);
   expect(events.filter((event) => event.includes('not planned'))).toEqual([expect.stringMatching(/^m3 was /)]);
+});
+
+test("an incident during a rolling reboot does not count the run's planned reboots", async () => {
+  const team = await startTeam('prod');
+  const site = team.sites.prod;
+  await team.type('Ada', 'reboot prod m2 m3');
+  const { stages } = (await findNewestRun(team)).plan;
+  const restored = stages.filter(({ steps }) => steps[0].call.kind === 'await-peer')[1];
+  afterStage(team, restored, () => injectFault(site, site.member('m1'), 'power loss'));
+  await approve(team);
+  await team.watch(6);
+  repairHost(site, site.member('m1'));
+  await team.wait(40);
+  await team.type('Ada', 'resume retry');
+  await team.watch(6);
+  expect((await findNewestRun(team)).state).toBe('succeeded');
+  const report = await team.readReport((await team.listIncidents())[0]);
+  expect(report).toContain('1 of 3 members was unavailable, and 2 instances were down.');
+  expect(readTable(report, '| Instances |').map(([names]) => names)).toEqual(['db1, web1']);
 });
 
 test('an upgrade has the versions, and claims no downtime that it has not measured', async () => {
