@@ -230,6 +230,19 @@ describe('check-upgraded step', () => {
       values: expect.not.objectContaining({ 'ready-at': '812.34' }),
     });
   });
+
+  test('needs no time of stability once this process has logged that it waits for the others', () => {
+    const root = createStagedMember();
+    runStep(root, PREPARE);
+    runStep(root, INSTALL);
+    root.standIn('date', FAST_DATE);
+    root.answer('curl.ready.code', '503');
+    const tooShort = { ...VERIFY, waitS: 2 };
+    expect(runStep(root, tooShort)).toMatchObject({ status: 'failed', values: { reason: 'not-steady' } });
+    const line = 'level=warning msg="Wait for other cluster members to align their versions, cluster not started yet"';
+    root.standIn('journalctl', `#!/bin/sh\ncase "$*" in *--since*) echo '${line}' ;; esac\n`);
+    expect(runStep(root, tooShort)).toMatchObject({ status: 'done' });
+  });
 });
 
 describe('tidy-upgrade step', () => {

@@ -15,7 +15,14 @@ define_check_upgraded() {
   required wait is_wait_seconds; wait_s=$value
 }
 
-# Sets $readiness_values, unless the daemon is still waiting for the other members.
+# Such a daemon has opened the cluster database and recorded its version, and does nothing more until the others follow.
+has_begun_to_wait() {
+  daemon_started_at=$(print_daemon_start) || return 1
+  timeout -k 1 5 journalctl -u "$SERVICE_UNIT" --since "@$daemon_started_at" -o cat --no-pager -q |
+    grep -aq 'level=warning msg="Wait for other cluster '
+}
+
+# Sets $readiness_values, unless the daemon waits for the other members. It then serves no requests, so the check ends early.
 await_stable_daemon() {
   deadline=$(($(date +%s) + wait_s)) stable_pid='' stable_since=0 readiness_values=''
   while :; do
@@ -27,9 +34,15 @@ await_stable_daemon() {
     elif [ $((now - stable_since)) -ge "$MIN_STABLE_S" ]; then
       return
     fi
-    [ -z "$stable_pid" ] || [ -n "$readiness_values" ] || ! query_readiness || readiness_values=$(print_readiness_values)
+    if [ -n "$stable_pid" ] && [ -z "$readiness_values" ]; then
+      if query_readiness; then
+        readiness_values=$(print_readiness_values)
+      elif has_begun_to_wait && is_daemon_responding && [ "$pid" = "$stable_pid" ]; then
+        return
+      fi
+    fi
     [ "$now" -lt "$deadline" ] || failed reason=not-steady "state=${state:-unknown}"
-    sleep 1
+    sleep 0.3
   done
 }
 
