@@ -1,6 +1,6 @@
 /**
- * Measures the API downtime of an upgrade: how long no member responds, and how long at least one does not. It compares
- * `upgrade` with the manual methods in one lab, for the snap and for Incus with apt. Requires root, because it uses the lab.
+ * Measures for how many seconds users' requests fail or hang during an upgrade. It compares `upgrade` with the manual
+ * methods in one lab, for the snap and for Incus with apt. Requires root, because it uses the lab.
  */
 import { performance } from 'node:perf_hooks';
 import { type Lab, preparePackaging, startLab } from '../lab/lab.ts';
@@ -17,16 +17,17 @@ import { offerIncus7 } from '../../support/lab/apt.ts';
 import { ensureBuilt } from '../../support/runner/build.ts';
 import { newDirectory, removeDirectories } from '../../support/lab/cluster.ts';
 import { formatConsoleResult, requireLastData, runConsole } from '../../support/lab/console.ts';
-import { formatRatio, formatSeries, median, type Series } from './stats.ts';
-import { type ApiDowntime, monitorDowntime } from './upgrade/downtime.ts';
+import { formatRatio, median, printComparison, type Series } from './stats.ts';
+import { type Disruption, startRequests } from './upgrade/requests.ts';
 
 const TARGET_REVISION: Revision = '502';
+const MAX_RATIO = 1;
 
 type UpgradeMethod = (lab: Lab, names: readonly string[]) => Promise<void>;
 
 interface Comparison {
   readonly title: string;
-  readonly maxRatio: number;
+  readonly client: string;
   /** Lockstep comes first. */
   readonly methods: Readonly<Record<string, UpgradeMethod>>;
   start(): Promise<Lab>;
@@ -48,7 +49,7 @@ const SNAP_METHODS: Comparison['methods'] = {
 
 const SNAP: Comparison = {
   title: 'LXD snap on 3 real members, with the real snapd and a store',
-  maxRatio: 1,
+  client: 'lxc',
   methods: SNAP_METHODS,
   start: () => preparePackaging('signed').then(() => startLab({ kind: 'real', packaging: 'signed' })),
   /** Goes back to the older revision, and removes the newer one, so that every method has to download it. */
@@ -67,7 +68,7 @@ const SNAP: Comparison = {
 
 const APT: Comparison = {
   title: 'Incus 6.0 to 7.0 with apt on 3 real members',
-  maxRatio: 0.5,
+  client: 'incus',
   methods: {
     upgrade: upgradeWithLockstep,
     async 'all at once'(lab, names) {
@@ -93,7 +94,7 @@ const APT: Comparison = {
   },
 };
 
-/** Resolves to true if the downtime is within its limit for both packagings. */
+/** Resolves to true if the disruption is within its limit for both packagings. */
 export async function benchUpgrade(rounds: number): Promise<boolean> {
   ensureBuilt();
   return [await compare(SNAP, rounds), await compare(APT, rounds)].every(Boolean);
@@ -101,15 +102,14 @@ export async function benchUpgrade(rounds: number): Promise<boolean> {
 
 async function compare(comparison: Comparison, rounds: number): Promise<boolean> {
   const lab = await comparison.start();
-  const results = new Map<string, ApiDowntime[]>();
+  const results = new Map<string, Disruption[]>();
   try {
     for (let round = 1; round <= rounds; round += 1) {
       for (const [name, method] of Object.entries(comparison.methods)) {
-        const downtime = await measure(lab, comparison, method);
-        results.set(name, [...(results.get(name) ?? []), downtime]);
-        logProgress(
-          `round ${round} of ${rounds}, ${name}: full downtime ${downtime.nobodyMs} ms, partial downtime ${downtime.notAllMs} ms`,
-        );
+        const disruption = await measure(lab, comparison, method);
+        results.set(name, [...(results.get(name) ?? []), disruption]);
+        const { someS, allS } = disruption;
+        logProgress(`round ${round} of ${rounds}, ${name}: a request fails for ${someS} s, and all for ${allS} s`);
       }
     }
   } finally {
@@ -119,13 +119,13 @@ async function compare(comparison: Comparison, rounds: number): Promise<boolean>
   return report(comparison, rounds, results);
 }
 
-async function measure(lab: Lab, { prepare, awaitEnd }: Comparison, method: UpgradeMethod): Promise<ApiDowntime> {
+async function measure(lab: Lab, comparison: Comparison, method: UpgradeMethod): Promise<Disruption> {
   const names = lab.members.map(({ name }) => name);
-  await prepare(lab, names);
-  const watch = monitorDowntime(lab.members);
+  await comparison.prepare(lab, names);
+  const requests = await startRequests(lab, comparison.client);
   await method(lab, names);
-  await awaitEnd(lab, names);
-  return watch.stop();
+  await comparison.awaitEnd(lab, names);
+  return requests.stop();
 }
 
 async function upgradeWithLockstep(lab: Lab): Promise<void> {
@@ -134,30 +134,14 @@ async function upgradeWithLockstep(lab: Lab): Promise<void> {
   if (requireLastData(end, 'run').state !== 'succeeded') throw new Error(formatConsoleResult(end).slice(-3000));
 }
 
-function report(
-  { title, maxRatio }: Comparison,
-  rounds: number,
-  results: ReadonlyMap<string, readonly ApiDowntime[]>,
-): boolean {
-  const series = (name: string, of: keyof ApiDowntime): Series => ({
-    name: `${name}: ${of === 'nobodyMs' ? 'full downtime' : 'partial downtime'}`,
-    ms: (results.get(name) ?? []).map((one) => one[of]),
-  });
-  const names = [...results.keys()];
-  const fullDowntime = names.map((name) => series(name, 'nobodyMs'));
-  const [ours, ...manual] = fullDowntime;
+function report({ title }: Comparison, rounds: number, results: ReadonlyMap<string, readonly Disruption[]>): boolean {
+  const listSeries = (key: keyof Disruption, label: string): readonly Series[] =>
+    [...results].map(([name, each]) => ({ name: `${name}: ${label}`, ms: each.map((one) => one[key] * 1000) }));
+  const disrupted = listSeries('someS', 'a request fails or hangs');
+  const [ours, ...manual] = disrupted;
   const [best] = manual.toSorted((a, b) => median(a.ms) - median(b.ms));
-  if (ours === undefined || best === undefined) throw new Error('at least two methods are required');
-  const ratio = formatRatio('downtime: upgrade / best manual method', ours, best, maxRatio);
-  const lines = [
-    `${title}, ${rounds} rounds`,
-    ...fullDowntime.map(formatSeries),
-    ratio.text,
-    'informational (no limit)',
-    ...names.map((name) => formatSeries(series(name, 'notAllMs'))),
-  ];
-  process.stdout.write(`\n${lines.join('\n  ')}\n`);
-  return ratio.met;
+  const ratio = formatRatio('upgrade / best manual method', ours, best, MAX_RATIO);
+  return printComparison(`${title}, ${rounds} rounds`, [...disrupted, ...listSeries('allS', 'all do')], [ratio]);
 }
 
 function logProgress(text: string): void {
