@@ -5,7 +5,7 @@ import { formatMinute, formatRoundedRange } from '../../src/messages/report/roun
 test.for([
   [0, 59, 'less than a minute'],
   [50, 70, 'about 1 min'],
-  [219, 278, '4 to 5 min'],
+  [219, 278, 'about 4 to 5 min'],
   [219, 268, 'about 4 min'],
   [1140, 1260, 'about 20 min'],
   [3960, 4080, 'about 1 h 7 min'],

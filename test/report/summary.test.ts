@@ -285,7 +285,7 @@ describe('the summary', () => {
       OPENED,
     ];
     expect(readSentences([...events, [9, aState('m1', 'serving', 8)]])['Impact']).toContain(
-      'm1 was running but unable to serve requests for 4 to 6 min. Monitoring saw no outage of the cluster API.',
+      'm1 was running but unable to serve requests for about 4 to 6 min. Monitoring saw no outage of the cluster API.',
     );
     for (const format of ['md', 'html'] as const) {
       const report = renderReport(anIncident(events, UNRESOLVED), format);
@@ -295,10 +295,10 @@ describe('the summary', () => {
   });
 
   test.for([
-    [['stopped', 'waiting', 'unreachable'], 'The cluster API was down for 4 to 6 min.'],
-    [['waiting', 'unreachable', 'unreachable'], 'The cluster API was down or unreachable for 4 to 6 min.'],
-    [['unreachable', 'unreachable', 'unreachable'], 'Lockstep could not reach any member for 4 to 6 min.'],
-    [['stopped', 'stopped', 'unknown'], 'The cluster API was down on all observed members for 4 to 6 min.'],
+    [['stopped', 'waiting', 'unreachable'], 'The cluster API was down for about 4 to 6 min.'],
+    [['waiting', 'unreachable', 'unreachable'], 'The cluster API was down or unreachable for about 4 to 6 min.'],
+    [['unreachable', 'unreachable', 'unreachable'], 'Lockstep could not reach any member for about 4 to 6 min.'],
+    [['stopped', 'stopped', 'unknown'], 'The cluster API was down on all observed members for about 4 to 6 min.'],
   ] as const)('claims no more about the API than %j shows', ([states, sentence]) => {
     const events = states.flatMap((state, index): Event[] => {
       const member = `m${index + 1}`;

@@ -178,7 +178,10 @@ export function listIncidentMilestones(incident: Incident): readonly (readonly [
   return [
     ['Opened', formatMoment(incident.opened)],
     ['Acknowledged', since(incident.acknowledged)],
-    ['Mitigated', since(incident.mitigated)],
+    // An incident can go straight from open to resolved.
+    ...(incident.mitigated === null && incident.state === 'resolved'
+      ? []
+      : [['Mitigated', since(incident.mitigated)] as const]),
     ['Resolved', since(incident.resolved)],
     ...(incident.reopens === 0 ? [] : [['Times reopened', String(incident.reopens)] as const]),
   ];

@@ -84,14 +84,12 @@ function layOutRun(subject: ReportSubject, run: Run): ReportLayout {
 
 function buildFactSections(subject: ReportSubject): readonly Section[] {
   const open = buildOpenItemTable(subject);
+  const hasFollowUps = (subject.incident?.writeUp?.followUps.length ?? 0) > 0;
+  const none = hasFollowUps ? 'Only the follow-ups above.' : 'Lockstep has recorded nothing that is still open.';
   return [
     ...section('instances', 'Instances', buildInstanceTable(subject)),
     ...section('events', 'Events', buildEventTable(subject)),
-    ...section(
-      'open',
-      'Still open',
-      open.length > 0 ? open : remark('Lockstep has recorded nothing that is still open.'),
-    ),
+    ...section('open', 'Still open', open.length > 0 ? open : remark(none)),
   ];
 }
 

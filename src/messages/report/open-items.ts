@@ -19,6 +19,7 @@ import { readRemaining } from '../incidents/endings.ts';
 import { formatRunFacts } from '../runs/run.ts';
 import { type Block, type LabeledValue, table } from './blocks.ts';
 import { STATE_LABELS } from './common.ts';
+import { listStorageFailures } from './instances.ts';
 import { formatRowTitle, shortenTitle } from './problems.ts';
 import { listHostLeftovers } from './run-changes.ts';
 
@@ -31,6 +32,7 @@ export function buildOpenItemTable(subject: ReportSubject): readonly Block[] {
       ...listOpenProblems(subject),
       ...listMissingMembers(subject),
       ...listMissingInstances(subject),
+      ...listStorageFailures(subject).map(({ users }) => [`The data of ${users}`, 'Not checked by Lockstep']),
       ...runs.flatMap(listRunItems),
       ...(run === null ? [] : [...listRunExplanation(run), ...listHostLeftovers(run)]),
     ],

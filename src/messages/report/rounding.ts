@@ -36,8 +36,8 @@ function formatWhole(ms: number, round: (value: number) => number): string {
 }
 
 /**
- * Returns `about 4 min`, `3 to 4 min`, `less than a minute`, `at least 4 min`, `at most 4 min` or `between 4 min and 9 min`.
- * The last three are rounded outward. Returns null if the range says nothing: it has no upper bound, and its lower one is under a minute.
+ * Returns `about 4 min`, `about 3 to 4 min`, `less than a minute`, `at least 4 min`, `at most 4 min` or
+ * `between 4 min and 9 min`. The last three are rounded outward. Returns null if the range says nothing: it has no upper bound, and its lower one is under a minute.
  */
 export function formatRoundedRange(range: DurationRange): string | null {
   const { least, most } = range;
@@ -51,7 +51,7 @@ export function formatRoundedRange(range: DurationRange): string | null {
 function formatNarrowRange({ least, most }: DurationRange): string {
   const [from, to] = [Math.max(1, Math.round(least / MINUTE_MS)), Math.round(most / MINUTE_MS)];
   const isOneFigure = from === to || most >= SHORT_MS;
-  return isOneFigure ? `about ${formatWhole((least + most) / 2, Math.round)}` : `${from} to ${to} min`;
+  return isOneFigure ? `about ${formatWhole((least + most) / 2, Math.round)}` : `about ${from} to ${to} min`;
 }
 
 export function formatRoundedDuration(ms: number): string {

@@ -128,6 +128,7 @@ function listRestartedMembers({ run }: ReportSubject): ReadonlySet<string> {
 
 function formatMemberDowntime({ gaps }: ReportSubject, lane: Swimlane, restarted: ReadonlySet<string>): string {
   if (lane.segments.some(isDowntime)) return formatDurationRange(getMemberDowntime(lane, gaps));
+  if (lane.segments.some(({ isUnrelated }) => isUnrelated)) return 'not counted';
   if (restarted.has(lane.member)) return 'not measured';
   return lane.segments.at(-1)?.state === 'unknown' ? 'unknown' : 'none observed';
 }

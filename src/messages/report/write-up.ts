@@ -50,8 +50,9 @@ function draftSummary(subject: ReportSubject, { mitigated, resolved }: Incident)
   if (mitigated === null && resolved === null) return '';
   const repairs = new Set(listProblemSeries(subject).flatMap(({ last }) => last.run ?? []));
   const effects = [...listServiceEffect(subject), ...listInstanceEffect(subject)];
+  const occasion = subject.problems[0]?.kind === 'stale-counter' ? 'after a downgrade, ' : '';
   return joinSentences(
-    effects.length === 0 ? null : `${capitalize(effects.join(', and '))}.`,
+    effects.length === 0 ? null : `${capitalize(occasion + effects.join(', and '))}.`,
     ...subject.runs.filter((run) => repairs.has(run) && run.state === 'succeeded').map(formatRepair),
   );
 }
@@ -84,7 +85,10 @@ function listInstanceEffect(subject: ReportSubject): readonly string[] {
 function formatRepair(run: Run): string {
   const approvers = run.approvals.map(({ describedAs }) => formatActor(describedAs));
   const approval = approvers.length === 0 ? '' : `, with the approval of ${listAll(approvers)}`;
-  return `${formatActor(run.requesterDescribedAs)} ${formatRunAction(run, 'past')}${approval}.`;
+  const requester = formatActor(run.requesterDescribedAs);
+  const keepsDowngrade = run.strategy === 'patch-in-place' || run.strategy === 'stop-patch-start';
+  if (!keepsDowngrade) return `${requester} ${formatRunAction(run, 'past')}${approval}.`;
+  return `${requester} corrected the cluster database${approval}. The cluster works again, on the older version.`;
 }
 
 const MAX_CAUSES = 3;

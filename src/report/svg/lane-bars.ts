@@ -52,7 +52,9 @@ function renderTransition(before: StateSegment, segment: StateSegment, x: Frame[
   return `<rect x="${left}" y="${y}" width="${round(right - left)}" height="${height}" fill="url(#${gradientId(before.state, segment.state)})"/>`;
 }
 
-function formatTooltip({ state, from, earliest, to }: StateSegment): string {
+function formatTooltip({ state, from, earliest, until, to, isStartObserved, isEndObserved }: StateSegment): string {
+  if (!isStartObserved && isEndObserved && until === from)
+    return `${STATE_LABELS[state]} at the last probe before ${shortTime(to)}`;
   const since = earliest < from ? ` (began after ${shortTime(earliest)})` : '';
   return `${STATE_LABELS[state]} from ${shortTime(from)}${since} to ${shortTime(to)}`;
 }

@@ -130,7 +130,7 @@ test('the incident of a host that does not return from its reboot leads to the h
   await team.type('Ada', 'resume retry');
   await team.watch(10);
   const report = await team.readReport((await team.listIncidents())[0]);
-  expect(report).toMatch(/db2 and web2 were down for .*## Events.*Ada (?:rebooted|asked to reboot) m2.*Rebooted m2/s);
+  expect(report).toMatch(/db2 and web2 were down for .*## Events.*Ada (?:began|asked) to reboot m2.*Rebooted m2/s);
 });
 
 test.each([

@@ -95,7 +95,7 @@ test('a downgrade that is repaired within a minute has one cause, and the run ha
   await runWithApproval(team, 'recover prod');
   const summary = await readLastSummary(team);
   expect(summary).toMatch(
-    /## Summary\n\nThe cluster could not be managed.*, and the instances kept running\. Ada recovered/,
+    /## Summary\n\nAfter a downgrade, the cluster could not be managed.*, and the instances kept running\. Ada corrected .* older version\./,
   );
   expect(summary).toMatch(
     /## Cause\n\nm1, m2 and m3 were downgraded from .* so the older daemons refused to start\.\n/,

@@ -54,7 +54,7 @@ test('a true report passes', () => {
 test.for([
   ['unreachable for about 4 min', 'unreachable for about 5 min', /^m2 took no write/],
   ['unreachable for about 4 min', 'unreachable for about 3 min', /^m2 took no write/],
-  ['unreachable for about 4 min', 'unreachable for 2 to 3 min', /^m2 took no write/],
+  ['unreachable for about 4 min', 'unreachable for about 2 to 3 min', /^m2 took no write/],
   ['unreachable for about 4 min', 'unreachable for at least 5 min', /^m2 took no write/],
   ['unreachable for about 4 min', 'unreachable for between 1 min and 3 min', /^m2 took no write/],
   ['unreachable for about 4 min', 'unreachable for less than a minute', /^m2 took no write/],

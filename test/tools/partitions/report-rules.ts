@@ -131,7 +131,7 @@ function listNames(sentence: string): readonly string[] {
 function parseRounded(text: string, exact: string): Claim {
   const length = / for (.*)\.$/.exec(text)?.[1] ?? 'an unknown time';
   if (length === 'less than a minute') return { text, range: [0, 60] };
-  const [, from, to] = /^(\d+) to (\d+) min$/.exec(length) ?? [];
+  const [, from, to] = /^about (\d+) to (\d+) min$/.exec(length) ?? [];
   if (to !== undefined) return { text, range: [Number(from) * 60 - ROUNDING_S, Number(to) * 60 + ROUNDING_S] };
   const range = parseRange(length.replace(/^between (.*) and /, '$1 to '));
   if (!length.startsWith('about')) return { text, range };
