@@ -37,7 +37,7 @@ export function formatUpgradeTargetError(error: UpgradeTargetError): string {
     case 'several-architectures':
       return 'The members have different CPU architectures, and snap revision numbers differ between architectures.';
     case 'local-build':
-      return `Revision ${error.revision} is an unsigned local build. snapd numbers it anew at every installation, so an upgrade to it cannot be verified.`;
+      return `Revision ${error.revision} is an unsigned local build. snapd gives it a new number at every installation, so an upgrade to it cannot be verified.`;
     case 'no-version':
       return `LXD ${error.to} is not currently available in any snap channel, and no member has a copy of it.`;
     case 'no-package':
