@@ -7,6 +7,9 @@ import { parseArgs } from 'node:util';
 import { findSshd } from '../../support/ssh/sshd.ts';
 import type { CommandsOptions } from './commands-bench.ts';
 
+// With this variable, every Node.js process would parse a CA bundle at its start, which takes longer than the start itself.
+delete process.env['NODE_EXTRA_CA_CERTS'];
+
 interface Prerequisite {
   readonly what: string;
   readonly there: () => boolean;
