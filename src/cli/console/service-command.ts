@@ -76,10 +76,10 @@ async function execute(command: ServiceCommand, args: readonly string[], isJson:
   const request = parseServiceRequest(command, args);
   if (!request.ok) return fail(USAGE_EXIT, request.error);
   const { config, data, as, followsRun } = request.value;
-  const given = { config, data, as, clustersPath: findConfiguration() ?? 'clusters.yaml', hasService: true };
-  const service = await connect(request.value, given);
+  const service = await connect(request.value);
   if (!service.ok) return fail(USAGE_EXIT, service.error);
-  const paths = { ...given, as: acceptName(as, service.value) };
+  const clustersPath = service.value.clustersPath ?? 'clusters.yaml';
+  const paths = { config, data, as: acceptName(as, service.value), clustersPath, hasService: true };
   // With --json, standard output is reserved for the document, so progress goes to standard error.
   const output = isJson ? createOutput(process.stderr, false) : createOutput(process.stdout, isScreen());
   const interrupted = createShutdownSignal({ interrupts: true });
@@ -95,13 +95,14 @@ async function execute(command: ServiceCommand, args: readonly string[], isJson:
   }
 }
 
-async function connect({ config, data }: ServiceRequest, paths: HintPaths): Promise<Result<AttachedService, Problem>> {
+async function connect({ config, data, as }: ServiceRequest): Promise<Result<AttachedService, Problem>> {
   const found = findDataDir({ config, data });
   if (!found.ok) return found;
   const dataDir = found.value;
   const connection = await connectToService({ dataDir, version: readVersion(), login: findLogin(getOsUser()) });
   if (connection.kind === 'problem') return err({ code: 'no-service', ...connection.problem });
   if (connection.kind === 'none') {
+    const paths = { config, data, as, clustersPath: findConfiguration() ?? 'clusters.yaml' };
     const start = defaultsToService(paths) ? START_SERVICE_COMMAND : formatCommandWithPaths('start', paths);
     return err({
       code: 'no-service',
