@@ -60,7 +60,7 @@ test('an export to chat contains the newest entries and says how to get all of t
   expect(lines).toHaveLength(1 + 2_000);
   expect(lines.at(-1)).toContain(`entry of number ${ENTRIES}`);
   expect(JSON.stringify(answer?.message)).toContain(`the newest 2000 of ${ENTRIES} entries`);
-  expect(JSON.stringify(answer?.message)).toContain('use the console');
+  expect(JSON.stringify(answer?.message)).toContain('lockstep timeline');
 });
 
 test('the console exports every entry', async () => {

@@ -166,16 +166,24 @@ async function converse(
       next: hint,
     });
   }
-  if (gone.aborted && (run === null || isOpen())) {
+  // The service's own answer comes first, even if the service has stopped right after sending it.
+  const problem = cards.list().find(({ data }) => data?.kind === 'problem')?.data;
+  if (problem?.kind === 'problem' && problem.code === 'ending') return fail(UNFINISHED_EXIT, problem);
+  if (problem?.kind === 'problem') return fail(session.threw ? 1 : USAGE_EXIT, problem);
+  if (gone.aborted && cards.list().length === 0) {
+    return ended(UNFINISHED_EXIT, {
+      code: 'ending',
+      text: 'The service has stopped without an answer, so the command may have taken effect.',
+      next: `Before you repeat it, start the service and check: ${formatShellHint('timeline', paths)}`,
+    });
+  }
+  if (gone.aborted && isOpen()) {
     return ended(UNFINISHED_EXIT, {
       code: 'ending',
       text: 'The service has stopped. A run in progress continues when it starts again.',
       next: `Start the service, then run: ${hint}`,
     });
   }
-  const problem = cards.list().find(({ data }) => data?.kind === 'problem')?.data;
-  if (problem?.kind === 'problem' && problem.code === 'ending') return fail(UNFINISHED_EXIT, problem);
-  if (problem?.kind === 'problem') return fail(session.threw ? 1 : USAGE_EXIT, problem);
   return { exitCode: 0, cards: cards.list(), error: null };
 }
 

@@ -24,7 +24,7 @@ export const TIMELINE_CARD = {
   head: (sequence: number, hash: string) =>
     `Lockstep's audit log, which covers all clusters, ends at entry ${sequence}. Save that entry's hash elsewhere to detect tampering later: ${hash}`,
   newest: (entries: number, all: number) =>
-    `The file has the newest ${entries} of ${all} entries. To export all of them, use the console on the Lockstep host.`,
+    `The file has the newest ${entries} of ${all} entries. To export all of them, run "lockstep timeline" with the same options in a shell on Lockstep's host.`,
   recordedLater: (duration: string) => `recorded ${duration} later`,
   corrects: (sequence: number) => `corrects entry ${sequence}`,
   correctedBy: (entries: string) => `corrected by ${entries}`,

@@ -114,3 +114,17 @@ test.each(['is slow', 'hangs'])('each command gets a true answer while a probe %
   expect(await shell.ended).toMatchObject({ code: 3, stderr: expect.stringMatching(NOT_DONE) });
   expect((await attached.ended).stdout).toMatch(NOT_DONE);
 });
+
+test.each([
+  ['SIGTERM', NOT_DONE],
+  ['SIGKILL', /may have taken effect/],
+] as const)('a shell command says what is known after a %s that ends the service at once', async (signal, answer) => {
+  const { child, paths } = await startWorld();
+  child.send('hang');
+  const waiting = launch(['restart', 'rehearsal', ...paths], '');
+  const answered = launch(['incident', 'open', 'rehearsal', 'power loss', ...paths], '');
+  await Promise.all([waiting.printed(/rehearsal/), answered.printed(/pened incident/)]);
+  child.kill(signal);
+  expect(await waiting.ended).toMatchObject({ code: 3, stderr: expect.stringMatching(answer) });
+  expect(await answered.ended).toMatchObject({ code: 0, stderr: '' });
+});
