@@ -4,15 +4,8 @@
  */
 import { performance } from 'node:perf_hooks';
 import { type Lab, preparePackaging, startLab } from '../lab/lab.ts';
-import { REVISIONS, type Revision } from '../lab/machines.ts';
-import {
-  allDaemonsReady,
-  changesDone,
-  clearJournals,
-  isDaemonWaiting,
-  waitUntilSettled,
-  withShortStops,
-} from '../lab/state.ts';
+import type { Revision } from '../lab/machines.ts';
+import { allDaemonsReady, changesDone, clearJournals, downgradeCleanly, isDaemonWaiting } from '../lab/state.ts';
 import { offerIncus7 } from '../../support/lab/apt.ts';
 import { ensureBuilt } from '../../support/runner/build.ts';
 import { newDirectory, removeDirectories } from '../../support/lab/cluster.ts';
@@ -54,10 +47,8 @@ const SNAP: Comparison = {
   start: () => preparePackaging('signed').then(() => startLab({ kind: 'real', packaging: 'signed' })),
   /** Goes back to the older revision, and removes the newer one, so that every method has to download it. */
   async prepare(lab, names) {
-    await lab.runSql('m1', `UPDATE nodes SET api_extensions=${REVISIONS['501'].extensions}`);
-    await withShortStops(lab, names, () => lab.refresh(names, '501'));
+    await downgradeCleanly(lab, names, '501');
     await Promise.all(names.map((name) => lab.must(name, `snap remove lxd --revision=${TARGET_REVISION}`)));
-    await waitUntilSettled(lab);
     await clearJournals(lab);
   },
   async awaitEnd(lab, names) {

@@ -58,6 +58,14 @@ export class Machines {
     }));
   }
 
+  requireStandIns(action: string): void {
+    if (this.kind !== 'stand-in') throw new Error(`${action} needs stand-in members; start them with: npm run lab up`);
+  }
+
+  hasStore(): boolean {
+    return this.kind !== 'real' || existsSync(join(this.place.dir, 'store.pid'));
+  }
+
   /** Runs a shell command on a member as root. A stand-in has all tools of this machine in its PATH. */
   sh(member: string, command: string): Promise<ShellResult> {
     return this.exec(member, ['sh', '-c', command]);
@@ -90,8 +98,9 @@ export class Machines {
    */
   async refresh(members: string | readonly string[], revision: string): Promise<void> {
     const names = typeof members === 'string' ? [members] : members;
-    const hasStore = this.kind !== 'real' || existsSync(join(this.place.dir, 'store.pid'));
-    const command = hasStore ? `refresh lxd --revision=${revision}` : `install --devmode /opt/lab/${revision}.snap`;
+    const command = this.hasStore()
+      ? `refresh lxd --revision=${revision}`
+      : `install --devmode /opt/lab/${revision}.snap`;
     await Promise.all(names.map((name) => this.must(name, `snap ${command} --no-wait`)));
   }
 
@@ -193,6 +202,7 @@ export class Machines {
 
   /** Replaces the member's host key without updating known_hosts. */
   async changeHostKey(member: string): Promise<void> {
+    this.requireStandIns('Changing a host key');
     await this.must(
       member,
       "rm -f /lab/state/hostkey /lab/state/hostkey.pub && ssh-keygen -q -t ed25519 -N '' -f /lab/state/hostkey && labctl sshd-restart",
@@ -214,6 +224,7 @@ export class Machines {
       summary = 'Auto-refresh snap "lxd"',
       task = 'Download snap "lxd" (503) from channel "5.0/stable"',
     } = change;
+    this.requireStandIns('A pending snap change');
     return this.must(member, `labctl pending '${kind}' '${summary}' '${task}'`);
   }
 
@@ -223,11 +234,13 @@ export class Machines {
 
   /** Swaps the installed revision without touching services, like refreshing a stopped snap. */
   async install(member: string, revision: Revision): Promise<void> {
+    this.requireStandIns('Swapping a revision');
     await this.must(member, `labctl install ${revision}`);
   }
 
   /** Sets the revision that the snap channel offers to the member. */
   async offer(member: string, revision: Revision): Promise<void> {
+    this.requireStandIns("Setting a channel's revision");
     await this.must(member, `echo ${revision} > /lab/state/channel-head`);
   }
 

@@ -285,8 +285,11 @@ async function notHeld(lab: Machines, names: readonly string[]): Promise<string>
 }
 
 async function newerInChannel(lab: Machines, names: readonly string[]): Promise<string> {
+  if (!lab.hasStore())
+    throw new Error('only the signed snap has a channel; start it with LOCKSTEP_LAB_PACKAGING=signed');
   await downgradeCleanly(lab, names, '501');
-  await Promise.all(names.map((name) => lab.offer(name, '502')));
+  // The store of real members always offers that revision.
+  if (lab.kind === 'stand-in') await Promise.all(names.map((name) => lab.offer(name, '502')));
   return 'all members are ONLINE on 501, refreshes are held, and the channel offers 502';
 }
 

@@ -140,11 +140,15 @@ export async function readNodeRows(lab: Machines, from: string): Promise<readonl
 
 /** Downgrades the whole cluster cleanly, so that the recorded API extension counts match the binaries. */
 export async function downgradeCleanly(lab: Machines, names: readonly string[], revision: Revision): Promise<void> {
+  const lowerCounts = `UPDATE nodes SET api_extensions=${REVISIONS[revision].extensions};`;
+  if (lab.kind === 'real') {
+    await lab.runSql(names[0] ?? 'm1', lowerCounts);
+    await withShortStops(lab, names, () => lab.refresh(names, revision));
+    return waitUntilSettled(lab);
+  }
   await Promise.all(names.map((name) => lab.install(name, revision)));
   await Promise.all(names.map((name) => lab.powerOff(name)));
-  await Promise.all(
-    names.map((name) => lab.putPatch(name, `UPDATE nodes SET api_extensions=${REVISIONS[revision].extensions};`)),
-  );
+  await Promise.all(names.map((name) => lab.putPatch(name, lowerCounts)));
   await Promise.all(names.map((name) => lab.powerOn(name)));
   await lab.waitUntil(`all members are online on ${revision}`, () => allDaemonsReady(lab, names));
   await lab.waitUntil('all are ONLINE', () => areListedAs(lab, names[0] ?? 'm1', names, 'ONLINE'));
@@ -192,6 +196,7 @@ export async function withShortStops(
 
 /** Runs `snap stop` on these members in parallel, then resets their state to that of a clean shutdown. */
 export async function stopSnaps(lab: Machines, names: readonly string[]): Promise<void> {
+  lab.requireStandIns('A stop that resets the state of the snap');
   await withShortStops(lab, names, async () => {
     await Promise.all(names.map((name) => lab.must(name, 'snap stop lxd')));
   });
