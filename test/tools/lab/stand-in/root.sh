@@ -2,7 +2,7 @@
 # shellcheck shell=bash
 
 # The tools on a member's PATH in addition to coreutils. These are the only ones Lockstep may use.
-TOOLS='sh bash grep tar gzip curl sqlite3 pgrep ps sudo env flock openssl'
+TOOLS='sh bash grep sed tar gzip curl sqlite3 pgrep ps sudo env flock openssl'
 # What the script from `lockstep member-setup` needs in addition.
 ADMIN_TOOLS='bin/getent sbin/useradd sbin/userdel sbin/groupdel sbin/runuser sbin/visudo sbin/sshd'
 
