@@ -29,6 +29,8 @@ async function loadStart(): Promise<CliCommand> {
  */
 const LOADERS: Readonly<Record<CliCommandName, () => Promise<CliCommand>>> = {
   init: async () => (await import('./cli/init/init-command.ts')).initCommand,
+  'service-setup': async () => (await import('./cli/service-setup/service-setup-command.ts')).serviceSetupCommand,
+  'update-program': async () => (await import('./cli/init/update-program-command.ts')).updateProgramCommand,
   status: () => loadQuery('status'),
   explain: () => loadQuery('explain'),
   members: () => loadQuery('members'),

@@ -8,7 +8,14 @@ import { basename } from 'node:path';
 
 const ROOT = new URL('../../', import.meta.url);
 
-for (const path of ['src/lxd/member', 'src/cli/member-setup/install.sh']) {
+const SHELL_FILES = [
+  'src/lxd/member',
+  'src/cli/member-setup/install.sh',
+  'src/cli/service-setup/install.sh',
+  'src/cli/shared/root-script.sh',
+];
+
+for (const path of SHELL_FILES) {
   const copy = new URL(`dist/${path}`, ROOT);
   rmSync(copy, { recursive: true, force: true });
   cpSync(new URL(path, ROOT), copy, { recursive: true });

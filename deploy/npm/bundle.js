@@ -141,6 +141,7 @@ const COMMANDS = [
   'console/demo',
   'console/rehearsal',
   'init/init',
+  'init/update-program',
   'service/start',
 ];
 /** These are so short that loading their code is most of their time. */

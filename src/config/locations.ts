@@ -58,7 +58,7 @@ export function selectLocations(request: LocationRequest, host: Host = nodeHost)
   if (need === 'start') return refuse(LOCATION_ERRORS.secondService());
   if (need !== 'config' && service.isInContainer) return refuse(LOCATION_ERRORS.inContainer());
 
-  const namedConfig = config ?? (normalizeValue(env['LOCKSTEP_CONFIG']) || undefined);
+  const namedConfig = findNamedConfig(config, env);
   if (service.env === null) {
     const hasOwnConfig = namedConfig !== undefined || hasLocalConfig(host, cwd);
     return need === 'config' && hasOwnConfig ? own : refuse(LOCATION_ERRORS.denied());
@@ -73,6 +73,18 @@ export function selectLocations(request: LocationRequest, host: Host = nodeHost)
   if (problem !== null) return refuse(problem);
   const serviceEnv = { ...service.env, LOCKSTEP_LOG_LEVEL: env['LOCKSTEP_LOG_LEVEL'] };
   return ok({ sources: { cwd: SERVICE_CWD, env: serviceEnv, ...paths.value }, serviceOwner: service.owner });
+}
+
+/** Returns the value of `--config`, or else of LOCKSTEP_CONFIG in the environment. */
+export function findNamedConfig(config: string | undefined, env: Environment = process.env): string | undefined {
+  return config ?? (normalizeValue(env['LOCKSTEP_CONFIG']) || undefined);
+}
+
+/** Returns this process's environment with the extra CA certificates of `sources`, or null if it has them already. */
+export function addExtraCertificates({ env }: Locations['sources']): Environment | null {
+  const file = env?.['NODE_EXTRA_CA_CERTS'];
+  if (file === undefined || file === process.env['NODE_EXTRA_CA_CERTS']) return null;
+  return { ...process.env, NODE_EXTRA_CA_CERTS: file };
 }
 
 function refuse(hint: Hint): Result<never, Problem> {

@@ -22,7 +22,7 @@ function readLoginUid(): string | null {
   return file.kind === 'text' && file.text !== UNSET_LOGIN_UID ? file.text : null;
 }
 
-function findSudoUser(): string | undefined {
+export function findSudoUser(): string | undefined {
   const name = process.env['SUDO_USER'];
   return name !== undefined && isLoginName(name) ? name : undefined;
 }

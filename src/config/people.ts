@@ -5,7 +5,8 @@ import { quoteForError } from '../domain/common/quoting.ts';
 import { err, ok } from '../domain/common/result.ts';
 import { findClosestName } from './did-you-mean.ts';
 import { parseIdentity, parseMentionTarget, parsePrincipal } from './values.ts';
-import { type Field, findField } from './yaml-fields.ts';
+import { readYaml } from './yaml-document.ts';
+import { buildField, type Field, findField } from './yaml-fields.ts';
 import { parseValidItems, textAs } from './yaml-schema.ts';
 
 /** The valid identities of each person, by name. */
@@ -17,6 +18,12 @@ export const IDENTITY = textAs(parseIdentity);
 export function readPeople(root: Field): People {
   const entries = [...(findField(root, 'people')?.keys ?? [])];
   return new Map(entries.map(([name, entry]) => [name, parseValidItems(entry, IDENTITY)]));
+}
+
+/** Lists the names in the text of a valid clusters.yaml. */
+export function listPeopleNames(text: string): readonly string[] {
+  const { reading, root } = readYaml('', text);
+  return root === null ? [] : [...readPeople(buildField(reading, root, { where: '', line: 1 })).keys()];
 }
 
 /** Schema for one entry of a role. Its output lists the principals that the entry stands for. */

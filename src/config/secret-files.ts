@@ -12,7 +12,7 @@ import { expandPath } from './paths.ts';
 import type { ConfigProblem } from './problem.ts';
 import type { Environment, EnvSource, Variable, VariableName, Variables } from './variables.ts';
 
-const SECRETS = [
+export const SECRETS = [
   'SLACK_BOT_TOKEN',
   'SLACK_APP_TOKEN',
   'SLACK_SIGNING_SECRET',

@@ -1,9 +1,9 @@
 /** Text about access modes, `lockstep-member` and its policy file, shared by findings, refusals and `doctor`. */
 import { assertNever } from '../domain/common/assert-never.ts';
 import type { AccessProblem } from '../domain/plan/member-access.ts';
-import { DEFAULT_GROUPS, STEP_GROUPS, type StepGroup } from '../domain/plan/step-groups.ts';
-import { inflect, listAll, listTruncated, quoteOutput } from '../text/grammar.ts';
-import { formatAddGroups, formatProgramUpdate } from '../text/shell-commands.ts';
+import { DEFAULT_GROUPS, ROOT_GROUPS, STEP_GROUPS, type StepGroup } from '../domain/plan/step-groups.ts';
+import { inflect, joinSentences, listAll, listTruncated, quoteOutput } from '../text/grammar.ts';
+import { formatAddGroups, UPDATE_PROGRAM_COMMAND } from '../text/member-program.ts';
 
 export const POLICY_PATH = '/etc/lockstep/member.conf';
 
@@ -58,8 +58,7 @@ function mergeProblems(problems: readonly AccessProblem[]): readonly AccessProbl
 function mergePair(first: AccessProblem, second: AccessProblem): AccessProblem {
   if (first.of === 'read-only' || second.of === 'read-only') return second;
   const members = [...new Set([...first.members, ...second.members])].toSorted();
-  if (!('hosts' in first && 'hosts' in second)) return { ...first, members };
-  return { ...first, members, hosts: [...first.hosts, ...second.hosts] };
+  return { ...first, members };
 }
 
 function listMissingGroups(problem: AccessProblem): readonly StepGroup[] {
@@ -71,21 +70,29 @@ function formatAccessFix(problem: AccessProblem): string {
   const groups = listMissingGroups(problem);
   switch (problem.of) {
     case 'read-only':
-      return `Allow changes: ${formatAddGroups(groups.length === 0 ? DEFAULT_GROUPS : groups, problem.hosts)}. Set ssh.access: restricted and reload.`;
+      return formatAllowFix('changes', groups.length === 0 ? DEFAULT_GROUPS : groups, problem.cluster);
     case 'program-outdated':
     case 'program-unreported':
-      return `Update lockstep-member on ${listAll(problem.members)}: ${formatProgramUpdate()}.`;
+      return `Update lockstep-member on ${listAll(problem.members)} with "${UPDATE_PROGRAM_COMMAND}" on Lockstep's host.`;
     case 'disk-unwritable':
       return `Free up disk space on ${listAll(problem.members)}, or repair the file system.`;
     case 'groups-missing':
     case 'no-group':
-      return `Allow the ${inflect(groups.length, 'group', 'groups')}: ${formatAddGroups(groups, problem.hosts)}.`;
+      return formatAllowFix(inflect(groups.length, 'the group', 'the groups'), groups, problem.cluster);
     default:
       return assertNever(problem);
   }
 }
 
+function formatAllowFix(what: string, groups: readonly StepGroup[], cluster: string): string {
+  const root = groups.filter((group) => ROOT_GROUPS.includes(group));
+  return joinSentences(
+    `Allow ${what} with "${formatAddGroups(groups, cluster)}" on Lockstep's host.`,
+    root.length === 0 ? null : `With ${listAll(root)}, Lockstep's key equals root access on the members.`,
+  );
+}
+
 /** Returns the command that allows a group that a member has named. Its output is untrusted, so only a known name is used. */
 export function formatAddReportedGroup(group: string | null): string {
-  return formatAddGroups([STEP_GROUPS.find((known) => known === group) ?? 'GROUPS']);
+  return formatAddGroups([STEP_GROUPS.find((known) => known === group) ?? 'GROUPS'], null);
 }

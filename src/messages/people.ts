@@ -64,9 +64,9 @@ export function formatSharedLoginHint({ strategy }: Pick<Plan, 'strategy'>): str
 }
 
 export const IDENTITY_WARNINGS = {
-  unlinked: (operators: readonly string[]): Hint => ({
-    text: `Some approvers cannot approve the requests of ${listAll(operators)}, because Lockstep cannot tell their accounts apart.`,
-    next: `List each person's accounts under people, as ${formatPeopleLine([PLACEHOLDERS.slack, PLACEHOLDERS.console])}.`,
+  unlinked: (operators: readonly string[], platforms: readonly Platform[]): Hint => ({
+    text: `Approvers in ${listAll(platforms.map((platform) => PLACES[platform]))} cannot approve the requests of ${listAll(operators)}, because Lockstep cannot tell their accounts apart.`,
+    next: `List each person's accounts under people, including those such as ${listAll(platforms.map((platform) => PLACEHOLDERS[platform]))}. Or remove those approvers.`,
   }),
   unknownLogins: (principals: readonly string[]): Hint => ({
     text: `This host has no login for ${listAll(principals)}. In the shell, a person is their login, and --as names no one else.`,

@@ -158,7 +158,7 @@ export function groupCommands(commands: readonly MemberCommand[], pkg: Packaging
   const runs: { readonly line: string; readonly places: string[] }[] = [];
   for (const { member, run } of commands) {
     const line = formatShellCommand(run, pkg);
-    const place = member ?? 'your workstation';
+    const place = member ?? (line.startsWith('lockstep ') ? "Lockstep's host" : 'your workstation');
     const last = runs.at(-1);
     if (last?.line === line) last.places.push(place);
     else runs.push({ line, places: [place] });

@@ -1,5 +1,5 @@
 /** Explains why a new version or the host updates could not be staged on a member, and what to do next. */
-import { formatProgramUpdate } from '../text/shell-commands.ts';
+import { UPDATE_PROGRAM_COMMAND } from '../text/member-program.ts';
 import type { MemberName } from '../domain/common/ids.ts';
 import type { Packaging } from '../domain/observation/packaging.ts';
 import type { StagingFailure } from '../domain/observation/snap-updates.ts';
@@ -98,7 +98,7 @@ export function formatStagingFailure(member: MemberName, staging: StagingFailure
       return {
         code: 'group-not-allowed',
         text: `${member} does not allow the step group "${values['group'] ?? 'snap'}", which an upgrade needs.`,
-        next: `Allow it on ${member} with "${formatAddReportedGroup(values['group'] ?? 'snap')}", ${RETRY_HINT}.`,
+        next: `Allow it with "${formatAddReportedGroup(values['group'] ?? 'snap')}", ${RETRY_HINT}.`,
       };
     case 'outdated':
     case 'unknown-command':
@@ -106,7 +106,7 @@ export function formatStagingFailure(member: MemberName, staging: StagingFailure
       return {
         code: 'program-outdated',
         text: `lockstep-member on ${member} ${formatProgramMismatch(reason, values['key'])}.`,
-        next: `Update it on ${member} with "${formatProgramUpdate()}", ${RETRY_HINT}.`,
+        next: `Update it with "${UPDATE_PROGRAM_COMMAND}", ${RETRY_HINT}.`,
       };
     default:
       return {

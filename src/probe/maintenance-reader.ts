@@ -105,7 +105,7 @@ async function readParts(
 ): Promise<Reading<ProbeParts>> {
   const { outcome, frame } = await readFrame(deps, cluster, member, (nonce) => extendCall(call, { nonce }), LIMITS);
   if (outcome.kind === 'exited' && Buffer.from(outcome.stdout.subarray(0, 200)).includes('reason=unknown-command')) {
-    return err(MAINTENANCE_READ_ERRORS.outdatedProgram(cluster.name));
+    return err(MAINTENANCE_READ_ERRORS.outdatedProgram());
   }
   return frame.ok ? ok(frame.value.parts) : err(frame.error.text);
 }

@@ -12,6 +12,7 @@ import type {
 import { type Packaging, SNAP_LXD } from '../domain/observation/packaging.ts';
 import { formatCephRemoval, formatFenceCommand } from './dead-host-commands.ts';
 import { DISK_COMMAND_LINES } from './disk-commands.ts';
+import { UPDATE_PROGRAM_COMMAND } from './member-program.ts';
 import {
   formatAdmin,
   formatClient,
@@ -168,8 +169,8 @@ export const COMMAND_LINES: { readonly [K in CommandKind]: (command: CommandOf<K
   'remove-lock': (_, pkg) => `sudo rm ${formatLockPath(pkg)}`,
   'remove-transfers': ({ run }, pkg) => `sudo find ${pkg.commonDir}/lockstep/${run} -regex '.+/transfer-[^/]+' -delete`,
   'set-up-member': ({ cluster, host }) => `lockstep member-setup ${cluster} | ${formatSsh(host)} sudo sh`,
-  'update-program': ({ hosts }) => formatOnEachHost(hosts, formatProgramUpdate),
-  'update-members': ({ cluster, host }) => `lockstep init ${formatDestination(host)} --name ${cluster}`,
+  'update-program': () => UPDATE_PROGRAM_COMMAND,
+  'update-members': ({ cluster }) => `lockstep init --name ${cluster}`,
 };
 
 /** Returns a line for `sh` that has no placeholders. It asks no questions, unless its variant says so. */
@@ -270,34 +271,8 @@ function formatVolumeRelease({ names, isShared }: CommandOf<'release-volumes'>, 
   return `sudo ${hasSnapd ? 'nsenter --mount=/run/snapd/ns/lxd.mnt ' : ''}sh -ec 'cd ${dataDir}; for n; do ${check}; ${release(unmount, unmap)}; done; ${custom}' - ${names.map(quote).join(' ')}`;
 }
 
-/** The script needs no configuration, and changes no key. */
-export function formatProgramUpdate(ssh: string = 'ssh ADMIN@HOST'): string {
-  return `lockstep member-setup --program-only | ${ssh} sudo sh`;
-}
-
-/** The script needs no configuration, and keeps the groups that a member already allows. */
-export function formatAddGroups(groups: readonly string[], hosts: readonly HostAddress[] = []): string {
-  const format = (ssh: string): string => `lockstep member-setup --add-groups ${groups.join(',')} | ${ssh} sudo sh`;
-  return hosts.length === 0 ? format('ssh ADMIN@HOST') : formatOnEachHost(hosts, format);
-}
-
-/** The loop goes on after a member that fails, which prints its error. */
-function formatOnEachHost(hosts: readonly HostAddress[], format: (ssh: string) => string): string {
-  const [only, second] = hosts;
-  if (only !== undefined && second === undefined) return format(formatSsh(only));
-  const words = hosts.map(({ host, port }) =>
-    quote(port === 22 ? host : `ssh://${host.includes(':') ? `[${host}]` : host}:${port}`),
-  );
-  return `for host in ${words.join(' ')}; do ${format('ssh "$host"')}; done`;
-}
-
 function formatSsh({ host, port }: HostAddress): string {
   return `ssh ${port === 22 ? '' : `-p ${port} `}${quote(host)}`;
-}
-
-function formatDestination({ host, port }: HostAddress): string {
-  if (port === 22) return host;
-  return host.includes(':') ? `'[${host}]:${port}'` : `${host}:${port}`;
 }
 
 function formatStartCommand({ socket, service, shutdownUnit }: Packaging): string {

@@ -1,5 +1,6 @@
 /** The text of the stop gate: why a member may not stop, and what an evacuation does to its instances. */
 import { fromProcessName } from '../domain/cluster/instances.ts';
+import { UPDATE_PROGRAM_COMMAND } from './member-program.ts';
 import { quote } from './shell-fragments.ts';
 import { formatReported, formatSize, inflect, joinSentences, listTruncated, plural, quoteOutput } from './grammar.ts';
 import { formatDuration } from './time.ts';
@@ -24,7 +25,7 @@ export const MAINTENANCE_READ_ERRORS = {
   statuses: (): string => 'the daemon did not report the status of every running instance',
   noStatuses: (): string => 'lockstep-member is outdated, and does not report whether one is frozen',
   timedOut: (): string => 'the command timed out',
-  outdatedProgram: (cluster: string): string => `lockstep-member is outdated; run lockstep member-setup ${cluster}`,
+  outdatedProgram: (): string => `lockstep-member is outdated; run ${UPDATE_PROGRAM_COMMAND}`,
 };
 
 const CHECK_SUBJECTS: Readonly<Record<StopCheck, string>> = {

@@ -69,15 +69,16 @@ describe('a member that cannot be probed', () => {
     expect(problem.next).toBe(`To test the connection with the same settings, run: ${problem.command}`);
   });
 
-  test.each(['program-missing', 'program-refused', 'sudo-refused'] as const)(
-    'suggests the member setup for %s in restricted mode',
-    async (kind) => {
-      const observation = withProgram(withM2({ kind, text: 'the error' }));
-      expect(await listProblems(observation, aCluster({ access: 'restricted' }))).toMatchObject([
-        { target: 'prod/m2', state: 'fail', detail: 'the error', command: SETUP_ON_M2 },
-      ]);
-    },
-  );
+  test.each([
+    ['program-missing', SETUP_ON_M2],
+    ['program-refused', 'lockstep update-program'],
+    ['sudo-refused', SETUP_ON_M2],
+  ] as const)('suggests the command that fixes %s in restricted mode', async (kind, command) => {
+    const observation = withProgram(withM2({ kind, text: 'the error' }));
+    expect(await listProblems(observation, aCluster({ access: 'restricted' }))).toMatchObject([
+      { target: 'prod/m2', state: 'fail', detail: 'the error', command },
+    ]);
+  });
 
   test('names the setting if the key is forced although the access mode is shell', async () => {
     expect(await listProblems(withM2({ kind: 'program-refused', text: 'lockstep-member: no' }))).toMatchObject([
@@ -117,23 +118,9 @@ describe('the access checks', () => {
   });
 
   test.each([
-    [
-      'an outdated program',
-      'restricted',
-      { isCurrent: false },
-      'program',
-      'warn',
-      '--program-only | ssh ADMIN@10.0.0.2',
-    ],
-    [
-      'an outdated program',
-      'read-only',
-      { isCurrent: false },
-      'program',
-      'warn',
-      '--program-only | ssh ADMIN@10.0.0.2',
-    ],
-    ['an unreported program', 'restricted', null, 'program', 'fail', SETUP_ON_M2],
+    ['an outdated program', 'restricted', { isCurrent: false }, 'program', 'warn', 'lockstep update-program'],
+    ['an outdated program', 'read-only', { isCurrent: false }, 'program', 'warn', 'lockstep update-program'],
+    ['an unreported program', 'restricted', null, 'program', 'fail', 'lockstep update-program'],
     ['a key that is not forced', 'read-only', { isForced: false }, 'forced-command', 'fail', SETUP_ON_M2],
     ['a key that is not forced', 'restricted', { isForced: false }, 'forced-command', 'fail', SETUP_ON_M2],
     ['an allowed group', 'read-only', { groups: ['snap'] }, 'access', 'warn', 'Remove "allow snap"'],
@@ -143,7 +130,7 @@ describe('the access checks', () => {
       { groups: [] },
       'access',
       'warn',
-      '--add-groups service,database | ssh 10.0.0.2',
+      'lockstep init --name prod --add-groups service,database',
     ],
   ] as const)('report %s in %s mode', async (_name, access, m2, id, state, advice) => {
     const observation = withProgram(HEALTHY, access === 'read-only' ? { groups: [] } : {}, { m2 });

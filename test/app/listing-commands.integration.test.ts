@@ -130,7 +130,7 @@ describe('instances', () => {
     });
     expect(data.error).toMatchObject({
       code: 'program-outdated',
-      next: expect.stringContaining('lockstep member-setup --program-only'),
+      next: expect.stringContaining('lockstep update-program'),
     });
     expect(data.instances.map(({ state }) => state)).toEqual(['running', 'running', 'running', 'running']);
   });

@@ -95,7 +95,7 @@ describe('a read-only cluster', () => {
       remediation: [expect.objectContaining({ action: 'recover', lockstep: null, manual: false })],
     });
     expect(only(lines, 'explanation').findings[0].next).toMatch(
-      /^prod has ssh.access: read-only.*--add-groups database .*restricted.*by hand.*patch\.global\.sql/,
+      /^prod has ssh.access: read-only.*--add-groups database.*by hand.*patch\.global\.sql/,
     );
     expect(listLabels(lines)).toEqual(['Explain', 'Refresh']);
     expect(listLabels(await world.type('alice', 'explain prod'))).toEqual(['Refresh']);
@@ -143,7 +143,7 @@ describe('an outdated lockstep-member', () => {
     open('restricted', outdated);
     const entries = await watch(outdated, withProgram(HEALTHY, {}, { m3: { isCurrent: false } }), withProgram(HEALTHY));
     expect(entries).toMatchObject([
-      { finding: 'program-outdated', text: expect.stringMatching(/member-setup --program-only/) },
+      { finding: 'program-outdated', text: expect.stringMatching(/lockstep update-program/) },
     ]);
     expect(await world.store.listIncidents({})).toEqual([]);
   });

@@ -214,9 +214,7 @@ describe('what to do next', () => {
     world = createWorld({ observation, text, clusters: [aCluster({ access: 'restricted' })] });
     const [status] = (await read('alice', 'status prod')).split('┊');
     expect(status).toMatch(card);
-    expect(status).toMatch(
-      /Now: Update lockstep-member.* for host in \S+ \S+ \S+; do lockstep member-setup --program-only/,
-    );
+    expect(status).toMatch(/Now: Update lockstep-member.* lockstep update-program/);
     const diagnosis = diagnose(observation, world.deps.releases);
     expect(assessHealth(diagnosis)).toBe(health);
     expect(assessDiagnosis(diagnosis, 0).warnings).toMatchObject([{ kind: 'program-outdated', severity: 'warning' }]);

@@ -105,9 +105,7 @@ test('names the members that reject the lock request and the fix, and does not a
       { code: 'lock-rejected', members: ['m2'], rejection: { reason: 'unknown-command', cluster: 'prod' } },
     ],
   });
-  expect(formatRunEvents(answer.reasons, SNAP_LXD)).toMatch(
-    /--add-groups GROUPS .*"lockstep member-setup --program-only \| ssh ADMIN@HOST sudo sh"/,
-  );
+  expect(formatRunEvents(answer.reasons, SNAP_LXD)).toMatch(/--add-groups GROUPS.*"lockstep update-program"/);
   expect(asked).toHaveLength(3);
 });
 

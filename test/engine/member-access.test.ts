@@ -16,15 +16,10 @@ function restartWith(fixture: EngineFixture, access, m2 = {}) {
 }
 
 const DENIALS = [
-  ['the cluster is read-only', 'read-only', {}, 'ssh.access: restricted'],
-  [
-    'a group was removed',
-    'restricted',
-    { groups: ['snap'] },
-    'lockstep member-setup --add-groups database | ssh 10.0.0.2 ',
-  ],
-  ['the program is outdated', 'restricted', { isCurrent: false }, 'lockstep member-setup --program-only'],
-  ['the program is unreported', 'restricted', null, 'lockstep member-setup --program-only'],
+  ['the cluster is read-only', 'read-only', {}, 'lockstep init --name prod --add-groups'],
+  ['a group was removed', 'restricted', { groups: ['snap'] }, 'lockstep init --name prod --add-groups database'],
+  ['the program is outdated', 'restricted', { isCurrent: false }, 'lockstep update-program'],
+  ['the program is unreported', 'restricted', null, 'lockstep update-program'],
 ] as const;
 
 test('a run that the members allow succeeds', async () => {

@@ -17,7 +17,7 @@ import { withProgram } from '../support/observation/program.ts';
 
 const RETRY = { run: RUN, verdict: 'retry', step: null, member: null, by: 'alice' } as const;
 const MEMBERS = ['m1', 'm2', 'm3'];
-const UPDATE_COMMAND = 'lockstep member-setup --program-only | ssh ADMIN@HOST sudo sh';
+const UPDATE_COMMAND = 'lockstep update-program';
 const SETUP_COMMAND = 'lockstep member-setup prod | ssh ADMIN@HOST sudo sh';
 
 /** Returns a runner whose requests are recorded as `MEMBER lockstep-member …`. */
@@ -101,8 +101,8 @@ describe('the calls of a run', () => {
 
 describe('a step that a member rejects', () => {
   test.each([
-    ['reason=not-allowed group=database', 'lockstep member-setup --add-groups database | ssh'],
-    ['reason=not-allowed', 'lockstep member-setup --add-groups GROUPS | ssh'],
+    ['reason=not-allowed group=database', 'lockstep init --add-groups database'],
+    ['reason=not-allowed', 'lockstep init --add-groups GROUPS'],
     ['reason=outdated', UPDATE_COMMAND],
     ['reason=unknown-command', UPDATE_COMMAND],
     ['reason=bad-argument key=rows', UPDATE_COMMAND],
@@ -199,7 +199,7 @@ test('does not resend a step whose postcondition check is rejected, even on a re
   await runner.start(RUN);
   const paused = await retry(runner);
   expect(paused.explanation[0]).toMatchObject({ state: 'unknown', note: { look: { code: 'look-rejected' } } });
-  expect(formatExplanation(paused)).toContain('--add-groups database ');
+  expect(formatExplanation(paused)).toContain('--add-groups database');
   expect(world.sent.filter((text) => text === 'write-patch@m1')).toHaveLength(1);
   isFixed = true;
   expect((await retry(runner)).state).toBe('succeeded');

@@ -112,7 +112,7 @@ test('says how to fix a source that does not allow the step group', async () => 
   hooks.intercept = (call) =>
     call === 'read-chunk@m1 0' ? rejected('read-chunk', 'reason=not-allowed group=disaster') : undefined;
   await createRunner().start(RUN);
-  expect(formatRunEvents((await run()).explanation, SNAP_LXD)).toMatch(/on m1: .*--add-groups disaster /);
+  expect(formatRunEvents((await run()).explanation, SNAP_LXD)).toMatch(/on m1: .*--add-groups disaster/);
 });
 
 test('starts the file again after a crash between two chunks', async () => {

@@ -82,7 +82,7 @@ describe('restricted access', () => {
     const { refusal } = plan(withProgram(downgradedAll(), { groups: ['snap'] }, { m2: { groups: ['database'] } }));
     expect(refusal.reasons.map(({ code }) => code)).toEqual(['group-not-allowed']);
     expect(refusal.next).toBe(
-      'Allow the group: for host in 10.0.0.1 10.0.0.3; do lockstep member-setup --add-groups database | ssh "$host" sudo sh; done. Then run: /lxd recover prod',
+      `Allow the group with "lockstep init --name prod --add-groups database" on Lockstep's host. Then run: /lxd recover prod`,
     );
   });
 
@@ -95,7 +95,7 @@ describe('restricted access', () => {
 
   test('gives one instruction for all members that lack the same line', () => {
     const { refusal } = plan(withProgram(revertedWhileOnline(), { groups: [] }), { strategy: 'sql-live' });
-    expect(refusal.next).toMatch(/^Allow the group: for host in \S+ \S+ \S+; [^.]+\. Then .* --strategy sql-live$/);
+    expect(refusal.next).toMatch(/^Allow the group with "lockstep init [^.]+\. Then .* --strategy sql-live$/);
   });
 
   test.each([
@@ -106,7 +106,7 @@ describe('restricted access', () => {
     const refused = plan(withProgram(downgradedAll(), {}, { m2 }));
     expect(listProblems(refused)).toEqual([{ of, members: ['m2'] }]);
     expect(getPlannedRefusalCodes(refused)).toEqual(['program-outdated']);
-    expect(refused.refusal.next).toContain('lockstep member-setup --program-only | ssh ADMIN@HOST sudo sh');
+    expect(refused.refusal.next).toContain('lockstep update-program');
   });
 
   test('does not switch to another strategy that the members allow', () => {
@@ -139,7 +139,7 @@ describe('read-only access', () => {
   test('refuses even if the members allow everything, and names the groups that the plan needs', () => {
     const refused = plan(withProgram(stoppedAll()), { cluster: READ_ONLY });
     expect(listProblems(refused)).toEqual([{ of: 'read-only', groups: ['service', 'database'] }]);
-    expect(refused.refusal.next).toMatch(/--add-groups service,database .*ssh\.access: restricted/);
+    expect(refused.refusal.next).toMatch(/lockstep init --name prod --add-groups service,database/);
   });
 
   test('keeps the next step of a refusal that more access would not resolve', () => {

@@ -31,10 +31,10 @@ function setUp(policy: string | null, editProgram = (text: string) => text) {
 }
 
 const withOtherCode = (text: string) => text.replace(getCodeHash(), '0'.repeat(64));
-const UPDATE = 'lockstep member-setup --program-only | ssh ADMIN@HOST sudo sh';
+const UPDATE = 'lockstep update-program';
 
 test.each([
-  { reason: 'not-allowed', policy: 'allow database\n', next: 'on m1 with "lockstep member-setup --add-groups snap |' },
+  { reason: 'not-allowed', policy: 'allow database\n', next: 'with "lockstep init --add-groups snap"' },
   { reason: 'outdated', edit: withOtherCode, next: UPDATE },
   { reason: 'unknown-command', edit: (text) => text.replace(/^(OTHER_COMMANDS=.*) stage /m, '$1 '), next: UPDATE },
   { reason: 'bad-argument', edit: (text) => text.replaceAll('required revision', 'required rev'), next: UPDATE },

@@ -1,5 +1,4 @@
 import { expect, test } from 'vitest';
-import { formatSnapCommand } from '../../src/text/shell-commands.ts';
 import { formatSshCommand } from '../../src/text/ssh-command.ts';
 
 const member = { host: '10.0.0.1', port: 22 };
@@ -34,13 +33,4 @@ test.each([
   ],
 ])('formats the ssh command for %s', (_name, host, ssh, expected) => {
   expect(formatSshCommand({ member: host, ssh })).toBe(expected);
-});
-
-test.each([
-  ['10.0.0.1', 22, '10.0.0.1'],
-  ['10.0.0.1', 2222, '10.0.0.1:2222'],
-  ['fd00::1', 2222, "'[fd00::1]:2222'"],
-])('the advised init reaches %s on port %i', (host, port, destination) => {
-  const command = formatSnapCommand({ of: 'update-members', cluster: 'prod', host: { host, port } });
-  expect(command).toBe(`lockstep init ${destination} --name prod`);
 });

@@ -103,8 +103,8 @@ export async function connectToService({
   }
   if (hello.lockstep !== version) {
     return giveUp({
-      text: `Version mismatch: the service that uses ${dataDir} runs Lockstep ${hello.lockstep}, but this console is ${version}.`,
-      next: 'Restart the service, or use a console of the same version.',
+      text: `Version mismatch: the service that uses ${dataDir} runs Lockstep ${hello.lockstep}, but this command is ${version}.`,
+      next: 'Restart the service, or use a command of the same version.',
     });
   }
   if (login !== undefined) writeProofFile(join(paths.directory, basename(hello.proof)));

@@ -168,7 +168,7 @@ export const ACCESS_ADVICE: AdviceTable<keyof AccessParams> = {
         `The program on ${listTruncated(members)} was installed by a different version of Lockstep. ` +
         'Status checks and monitoring work, but may lack newer checks. ' +
         `Every run with a step on ${listTruncated(members)} is refused until the program is updated, even a recovery. ` +
-        'The update uses your own SSH login, so put USER@ before the host if that differs.',
+        "Run the update as yourself on Lockstep's host, because it logs in with your own SSH.",
     }),
     steps: draftProgramUpdate,
   },
@@ -251,10 +251,7 @@ function listSetups({ input }: PlannerContext, members: readonly MemberName[]): 
     }));
 }
 
-function draftProgramUpdate({ members, names }: Subject<'program-outdated'>, context: PlannerContext): StepDraft {
-  const hosts = context.input.observation.members
-    .filter(({ member }) => members.includes(member))
-    .map(({ host, port }) => ({ host, port }));
+function draftProgramUpdate({ members, names }: Subject<'program-outdated'>): StepDraft {
   const text = `Update lockstep-member on ${names}, with your own SSH login`;
-  return draftAccess(members, text, [{ member: null, run: { of: 'update-program', hosts } }]);
+  return draftAccess(members, text, [{ member: null, run: { of: 'update-program' } }]);
 }

@@ -132,14 +132,11 @@ function draftInventoryFix(
   if (renames.length > 0) return draft(`Rename ${listTruncated(renames)}`);
   const added = unconfigured.map(({ name }) => formatReported(name));
   const add = `add ${inflect(added.length, 'it', 'them')} to the members`;
-  const via = context.reached.find(({ facts }) => facts.program?.groups != null)?.observation;
-  if (via === undefined)
+  if (!context.reached.some(({ facts }) => facts.program?.groups != null))
     return draft(`Give Lockstep the same SSH access to ${listTruncated(added)} as to the others, ${add}`);
-  const init = { of: 'update-members', cluster: context.cluster, host: { host: via.host, port: via.port } } as const;
+  const text = `Set up ${listTruncated(added)} and ${add} in clusters.yaml, with your own SSH login`;
   return {
-    ...draft(
-      `Set up ${listTruncated(added)} with "lockstep init" first. Then add the ${inflect(added.length, 'entry', 'entries')} that it prints to the members`,
-    ),
-    commands: [{ member: null, run: init }],
+    ...draftManual('edit-configuration', members, text),
+    commands: [{ member: null, run: { of: 'update-members', cluster: context.cluster } }],
   };
 }

@@ -65,10 +65,10 @@ function checkMode(checked: CheckedMember, facts: MemberFacts | null): readonly 
   const program = facts?.program;
   if (checked.cluster.ssh.access === 'shell') return [{ ...pass('access'), detail: formatAccess(checked.cluster, []) }];
   if (program === undefined || program.groups === null) {
-    return [{ id: 'program', state: 'fail', ...describeUnreportedProgram(checked) }];
+    return [{ id: 'program', state: 'fail', ...describeUnreportedProgram() }];
   }
   return [
-    program.isCurrent ? pass('program') : { id: 'program', state: 'warn', ...describeOutdatedProgram(checked) },
+    program.isCurrent ? pass('program') : { id: 'program', state: 'warn', ...describeOutdatedProgram() },
     program.isForced
       ? pass('forced-command')
       : { id: 'forced-command', state: 'fail', ...describeUnforcedKey(checked) },

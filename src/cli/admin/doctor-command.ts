@@ -21,9 +21,9 @@ import { formatShellUsage } from '../../messages/cli/manual.ts';
 import { checkAlertsFromShell } from '../shared/alert-checks.ts';
 import { expandBundledPaths } from '../shared/installation.ts';
 import { runLocalChecksWithoutLock, toConfigChecks } from '../shared/local-checks.ts';
-import type { InstalledAccess } from '../member-setup/settings.ts';
 import { parseOptions, type PathOptions } from '../shared/options.ts';
 import { createQueryDeps, openStoreIfPresent } from '../query/query-deps.ts';
+import { repeatWithServiceCertificates } from '../shared/service-certificates.ts';
 import { loadConfigured, openConfigured, selectCluster, type Setup } from '../shared/setup.ts';
 import { formatCommandWithPaths } from '../shared/shell-hints.ts';
 import { outputLayout, writeStdout } from '../shared/terminal.ts';
@@ -35,9 +35,7 @@ export interface DoctorOptions extends PathOptions {
   /** Defaults to all clusters. */
   readonly cluster?: string | undefined;
   readonly json?: boolean;
-  /** The mode that `init` has just set up, which the administrator has yet to write into the configuration. */
-  readonly access?: InstalledAccess;
-  /** Set by `init`, which connects the members before the administrator chooses a channel. */
+  /** Set by `init`, for which a channel is optional. */
   readonly skipsAlerts?: boolean;
 }
 
@@ -46,12 +44,12 @@ export async function doctorCommand(args: readonly string[]): Promise<number> {
   if (!parsed.ok) return reportUsageError(parsed.error);
   const [cluster, extra] = parsed.value.rest;
   if (extra !== undefined) return reportUsageError(ARGUMENT_ERRORS.unexpectedArgument('doctor', extra, USAGE));
-  return runDoctor({ ...parsed.value.values, cluster });
+  return repeatWithServiceCertificates(parsed.value.values) ?? runDoctor({ ...parsed.value.values, cluster });
 }
 
 /** Runs and prints the checks. Returns 0 if none failed, 1 if one did, and 2 if they could not be run. */
 export async function runDoctor(options: DoctorOptions): Promise<number> {
-  const { config, data, cluster, json = false, access } = options;
+  const { config, data, cluster, json = false } = options;
   const paths = { config, data };
   const loaded = json ? loadConfigured(paths, 'directory') : null;
   if (loaded?.ok === false) {
@@ -67,10 +65,7 @@ export async function runDoctor(options: DoctorOptions): Promise<number> {
   const named =
     cluster === undefined ? null : selectCluster(clusters, cluster, (name) => formatCommand('doctor', name));
   if (named?.ok === false) return reportUsageError(named.error);
-  const selected = (named === null ? clusters : [named.value]).map((one) =>
-    // Shell access uses another account, which keeps working as configured.
-    access === undefined || one.ssh.access === 'shell' ? one : { ...one, ssh: { ...one.ssh, access } },
-  );
+  const selected = named === null ? clusters : [named.value];
   const checks = (await collectChecks(opened.setup, selected, options)).map((check) => adaptToShell(check, config));
   const hasFailed = hasFailure(checks);
   const next = text(DOCTOR_CARD.next(hasFailed), mono(formatCommand(hasFailed ? 'doctor' : 'status')));
@@ -115,9 +110,8 @@ async function checkChats(
 /** Makes the paths and Lockstep commands in a check work from this shell. */
 function adaptToShell(check: DoctorCheck, config: string | undefined): DoctorCheck {
   const { next, command } = check;
-  const adapted = command?.replace(/^lockstep ([^|]+)(?= \|)/, (_match, args: string) =>
-    // The scripts that are the same for every cluster accept no configuration.
-    formatCommandWithPaths(args, /--(?:program-only|add-groups)/.test(args) ? {} : { config }),
+  const adapted = command?.replace(/^lockstep ([^|]+)(?= \||$)/, (_match, args: string) =>
+    formatCommandWithPaths(args, { config }),
   );
   return {
     ...check,

@@ -14,6 +14,7 @@ import {
 } from '../../messages/cli/discord.ts';
 import { formatShellUsage } from '../../messages/cli/manual.ts';
 import { reportFailure, reportUsageError } from '../shared/usage-error.ts';
+import { repeatWithServiceCertificates } from '../shared/service-certificates.ts';
 import { openWithoutClusters } from '../shared/setup.ts';
 import { parseOptionsOnly } from '../shared/options.ts';
 
@@ -25,6 +26,8 @@ const SERVER_ID = /^\d{1,20}$/;
 export async function registerCommand(args: readonly string[]): Promise<number> {
   const parsed = parseOptionsOnly(args, { clear: 'string' } as const, USAGE);
   if (!parsed.ok) return reportUsageError(parsed.error);
+  const repeated = repeatWithServiceCertificates({});
+  if (repeated !== null) return repeated;
   const opened = openWithoutClusters(undefined, 'config');
   if (!opened.ok) return opened.exitCode;
   const { discord, proxy } = opened.setup.config;

@@ -2,7 +2,6 @@
  * `lockstep recover`, `lockstep approve` and the other commands that the running service executes. Each is one command
  * of an attached console, with the same roles and approvals, followed by an exit code that a script can act on.
  */
-import { realpathSync } from 'node:fs';
 import { connectToService, type AttachedService } from '../../adapters/console/attach.ts';
 import { createConsoleChat } from '../../adapters/console/chat.ts';
 import { createOutput, type TerminalOutput } from '../../adapters/console/output.ts';
@@ -21,6 +20,7 @@ import type { Address, ChatPort, DeliveryResult, RenderedMessage } from '../../p
 import { reportLostOutput } from './console-terminal.ts';
 import { acceptName } from './user-name.ts';
 import { keepCompiledCode } from '../shared/compiled-code.ts';
+import { isSameFile } from '../shared/directory.ts';
 import { readVersion } from '../shared/installation.ts';
 import { formatJsonReport, toReportError, type ReportError } from '../query/query-report.ts';
 import {
@@ -112,21 +112,13 @@ async function connect({ config, data, as }: ServiceRequest): Promise<Result<Att
   }
   const { service } = connection;
   // Another configuration may use the same cluster name for other hosts.
-  if (config === undefined || resolveFile(config) === resolveFile(service.clustersPath ?? config)) return ok(service);
+  if (config === undefined || isSameFile(config, service.clustersPath ?? config)) return ok(service);
   service.disconnect();
   return err({
     code: 'no-service',
     text: `The service for the data directory ${dataDir} uses another configuration: ${service.clustersPath ?? ''}.`,
     next: 'Add --data DIR for the service that you mean, or omit --config.',
   });
-}
-
-function resolveFile(path: string): string {
-  try {
-    return realpathSync(path);
-  } catch {
-    return path;
-  }
 }
 
 interface Conversation {

@@ -1,9 +1,9 @@
 /**
- * The administrator's own OpenSSH login, which only `lockstep init` uses. Unlike Lockstep's transport, it may prompt for
+ * The administrator's own OpenSSH login, which only `init` and `update-program` use. Unlike Lockstep's transport, it may prompt for
  * a passphrase, a password or a second factor, so it opens one shared connection per host. It accepts only the host
  * keys that were passed to `trust`, and never writes to the administrator's known_hosts.
  */
-import { spawn, spawnSync } from 'node:child_process';
+import { spawn, type SpawnOptions, spawnSync } from 'node:child_process';
 import {
   appendFileSync,
   closeSync,
@@ -16,9 +16,12 @@ import {
 } from 'node:fs';
 import { homedir, tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { getOsUser } from '../../adapters/system/process-identity.ts';
+import { findCaller } from '../../config/caller.ts';
 import { err, ok, type Result } from '../../domain/common/result.ts';
 import type { SshHop } from '../../domain/observation/ssh-route.ts';
 import { joinWords, quoteSshPath, quoteSshValue } from '../../text/ssh-command.ts';
+import { giveToOwner } from '../shared/directory.ts';
 
 /** What ssh is asked to connect to. Null values are left to the OpenSSH configuration. */
 export interface Destination extends SshHop {
@@ -56,6 +59,9 @@ interface HostKeyScan {
 export interface AdminSsh {
   /** A private directory that is removed at the end. */
   readonly directory: string;
+  /** The administrator's name and home directory on this host. */
+  readonly user: string;
+  readonly home: string;
   /** Formats the command with which the administrator can try this login. */
   formatCommand(destination: Destination): string;
   dumpSettings(destination: Destination): Promise<Result<SshSettingsDump, string>>;
@@ -72,6 +78,7 @@ export interface AdminSsh {
 const CONNECT_TIMEOUT_S = 10;
 const COMMAND_TIMEOUT_MS = 120_000;
 const MAX_OUTPUT_BYTES = 4 * 1024 * 1024;
+const SIGNAL_EXITS = { SIGHUP: 129, SIGINT: 130, SIGTERM: 143 } as const;
 const SOCKET_PREFIX = 'c';
 /** The path of a control socket is limited to 103 bytes, and ssh passes the configuration's path to a shell unquoted. */
 const USABLE_PARENT = /^\/[\w./-]{0,24}$/;
@@ -109,16 +116,38 @@ interface AdminSshOptions {
   readonly isInteractive: boolean;
 }
 
-export function openAdminSsh({ sshConfig, isInteractive }: AdminSshOptions): AdminSsh {
+/** The user and the environment in which ssh runs. Empty for those of this process. */
+type Identity = Pick<SpawnOptions, 'uid' | 'gid' | 'env'>;
+
+/** The connections are logged in as the administrator, so they are also closed when the process ends. */
+export function openAdminSsh(options: AdminSshOptions): AdminSsh {
+  const ssh = createAdminSsh(options);
+  const handlers = Object.entries(SIGNAL_EXITS).map(([signal, code]) => ({ signal, exit: () => process.exit(code) }));
+  const close = (): void => {
+    process.off('exit', close);
+    for (const { signal, exit } of handlers) process.off(signal, exit);
+    ssh.close();
+  };
+  process.on('exit', close);
+  for (const { signal, exit } of handlers) process.on(signal, exit);
+  return { ...ssh, close };
+}
+
+function createAdminSsh({ sshConfig, isInteractive }: AdminSshOptions): AdminSsh {
+  const caller = findCaller();
+  const identity: Identity = caller ?? {};
+  const home = caller?.env['HOME'] ?? homedir();
   const directory = mkdtempSync(join(USABLE_PARENT.test(tmpdir()) ? tmpdir() : '/tmp', 'lockstep-'));
+  giveToOwner(directory, caller);
   let fileCount = 0;
   const createFile = (text: string): string => {
     const path = join(directory, `f${fileCount++}`);
-    writeFileSync(path, text, { mode: 0o600 });
+    writeFileSync(path, text, { mode: 0o600, flag: 'wx' });
+    giveToOwner(path, caller);
     return path;
   };
   const knownHosts = createFile('');
-  const includes = formatIncludes(sshConfig === null ? [join(homedir(), '.ssh/config'), SYSTEM_CONFIG] : [sshConfig]);
+  const includes = formatIncludes(sshConfig === null ? [join(home, '.ssh/config'), SYSTEM_CONFIG] : [sshConfig]);
   const options = {
     ...ENFORCED_OPTIONS,
     BatchMode: isInteractive ? 'no' : 'yes',
@@ -129,10 +158,12 @@ export function openAdminSsh({ sshConfig, isInteractive }: AdminSshOptions): Adm
   const ownConfig = createFile(joinLines([...Object.entries(options).map((entry) => entry.join(' ')), ...includes]));
   const adminConfig = createFile(joinLines(includes));
   const run = (args: readonly string[], input: SshInput = { text: '' }): Promise<SshOutput> =>
-    runSsh(args, input, createFile(''));
+    runSsh(args, input, createFile(''), identity);
 
   return {
     directory,
+    user: caller?.name ?? getOsUser(),
+    home,
     formatCommand: (destination) => formatCommand(destination, sshConfig),
     async dumpSettings(destination) {
       const output = await run(['-F', adminConfig, '-G', ...listDestinationArguments(destination)]);
@@ -164,7 +195,7 @@ export function openAdminSsh({ sshConfig, isInteractive }: AdminSshOptions): Adm
     async connect(destination) {
       const target = ['-F', ownConfig, ...listDestinationArguments(destination)];
       if ((await run(['-O', 'check', ...target])).code === 0) return ok(null);
-      const output = await logIn(target, isInteractive ? null : createFile(''));
+      const output = await logIn(target, isInteractive ? null : createFile(''), identity);
       return output.code === 0 ? ok(null) : err(formatSshError(output));
     },
     exec: (destination, command, input) =>
@@ -232,9 +263,14 @@ export function formatSshError({ code, stderr }: Pick<SshOutput, 'code' | 'stder
 }
 
 /** Standard error goes to a file, because a connection that stays open in the background would hold a pipe open. */
-function runSsh(args: readonly string[], { text, reply }: SshInput, stderrPath: string): Promise<SshOutput> {
+function runSsh(
+  args: readonly string[],
+  { text, reply }: SshInput,
+  stderrPath: string,
+  identity: Identity,
+): Promise<SshOutput> {
   const stderr = openSync(stderrPath, 'w');
-  const child = spawn('ssh', args, { stdio: ['pipe', 'pipe', stderr] });
+  const child = spawn('ssh', args, { ...identity, stdio: ['pipe', 'pipe', stderr] });
   closeSync(stderr);
   const abandon = (): void => {
     child.kill('SIGKILL');
@@ -263,9 +299,13 @@ function runSsh(args: readonly string[], { text, reply }: SshInput, stderrPath: 
 }
 
 /** Opens the shared connection. Without `stderrPath`, ssh writes to the terminal, where the user sees its instructions. */
-function logIn(target: readonly string[], stderrPath: string | null): Promise<Pick<SshOutput, 'code' | 'stderr'>> {
+function logIn(
+  target: readonly string[],
+  stderrPath: string | null,
+  identity: Identity,
+): Promise<Pick<SshOutput, 'code' | 'stderr'>> {
   const stderr = stderrPath === null ? 'inherit' : openSync(stderrPath, 'w');
-  const child = spawn('ssh', ['-f', '-N', ...target], { stdio: ['ignore', 'ignore', stderr] });
+  const child = spawn('ssh', ['-f', '-N', ...target], { ...identity, stdio: ['ignore', 'ignore', stderr] });
   if (stderr !== 'inherit') closeSync(stderr);
   return new Promise((resolve, reject) => {
     child.on('error', reject);

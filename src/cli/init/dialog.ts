@@ -1,12 +1,15 @@
-/** The output and the prompts of `lockstep init`. Every line is escaped, because many contain text from members. */
+/** The output and the prompts of `init` and `update-program`. Every line is escaped, because many contain text from members. */
 import { createInterface } from 'node:readline/promises';
 import { Writable } from 'node:stream';
 import { toVisibleLine } from '../../chat/visible.ts';
+import type { Hint } from '../../text/hint.ts';
 
 export interface Dialog {
   /** False if there is no terminal. Nothing may be asked then. */
   readonly isInteractive: boolean;
   print(...lines: readonly string[]): void;
+  /** Returns an empty string at the end of input. */
+  ask(question: string): Promise<string>;
   /** Anything but an explicit yes counts as no. */
   confirm(question: string): Promise<boolean>;
   /** Reads a line without showing it. Returns an empty string at the end of input. */
@@ -19,6 +22,7 @@ export function createDialog(): Dialog {
     print(...lines) {
       for (const line of lines) process.stdout.write(`${toVisibleLine(line)}\n`);
     },
+    ask: (question) => readLine(question, process.stdout),
     confirm: async (question) => /^\s*y(?:es)?\s*$/i.test(await readLine(question, process.stdout)),
     async askSecret(question) {
       // Echo is turned off before the question appears, so that a fast answer is not shown.
@@ -27,6 +31,10 @@ export function createDialog(): Dialog {
       return answer.finally(() => process.stdout.write('\n'));
     },
   };
+}
+
+export function printFailures(dialog: Dialog, failures: readonly Hint[]): void {
+  for (const { text, next } of failures) dialog.print('', text, `Next: ${next}`);
 }
 
 async function readLine(question: string, output: Writable): Promise<string> {

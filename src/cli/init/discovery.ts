@@ -5,11 +5,11 @@ import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import type { MemberFacts } from '../../domain/observation/observation.ts';
 import { getPackaging } from '../../domain/observation/packaging.ts';
 import type { MemberCall } from '../../domain/plan/member-call.ts';
-import { DISCOVERY_MESSAGES, HOST_KEY_MESSAGES, LOGIN_MESSAGES } from '../../messages/cli/init.ts';
+import { DISCOVERY_MESSAGES } from '../../messages/cli/init.ts';
 import type { Hint } from '../../text/hint.ts';
-import { type AdminSsh, formatSshError } from './admin-ssh.ts';
-import type { Dialog } from './dialog.ts';
-import type { HostKey, HostKeys } from './host-keys.ts';
+import { formatSshError } from './admin-ssh.ts';
+import type { HostKey } from './host-keys.ts';
+import { createLogins, type LoginDeps, type Logins, MAX_CONCURRENT_HOSTS } from './logins.ts';
 import {
   findAddressHost,
   identifyMember,
@@ -19,7 +19,7 @@ import {
   listHostNames,
   listMembers,
 } from './member-list.ts';
-import { createRootShells, type OpenRootShell, type RootShell } from './root-shell.ts';
+import type { RootShell } from './root-shell.ts';
 import { listCandidateRoutes, type Route } from './routes.ts';
 import { createClock } from '../../adapters/system/clock.ts';
 import { createIds } from '../../adapters/system/ids.ts';
@@ -36,33 +36,29 @@ export interface DiscoveredMember {
   readonly shell: Result<RootShell, Hint>;
 }
 
-export interface DiscoveryDeps {
-  readonly ssh: AdminSsh;
-  readonly dialog: Dialog;
-  readonly hostKeys: HostKeys;
+export interface DiscoveryDeps extends LoginDeps {
   /** The cluster's entry in an existing clusters.yaml. */
   readonly configured: ClusterConfig | null;
 }
 
 interface Discovery extends DiscoveryDeps {
-  readonly openRootShell: OpenRootShell;
-  /** The result of the login to each jump host, by the name of its key. */
-  readonly jumpLogins: Map<string, Hint | null>;
+  readonly logins: Logins;
 }
 
-/** Below sshd's default limit of ten connections that have not logged in yet. */
-const MAX_CONCURRENT_SCANS = 8;
 const MAX_MEMBERS = 256;
 
-/** Fails only if the first member cannot be used. A failure of another member is recorded in its entry. */
+/** Fails only if the first of `seeds` that answers cannot be used. A failure of another member is recorded in its entry. */
 export async function discoverCluster(
   deps: DiscoveryDeps,
-  seedRoute: Route,
+  seeds: readonly Route[],
 ): Promise<Result<readonly DiscoveredMember[], Hint>> {
-  const discovery = { ...deps, openRootShell: createRootShells(deps.ssh, deps.dialog), jumpLogins: new Map() };
-  const seed = await inspectSeed(discovery, seedRoute);
+  const discovery = { ...deps, logins: createLogins(deps) };
+  const seedKey = await scanSeeds(discovery, seeds);
+  if (!seedKey.ok) return seedKey;
+  const seed = await inspectSeed(discovery, seedKey.value);
   if (!seed.ok) return seed;
   const { facts, shell, listed, self } = seed.value;
+  const seedRoute = seedKey.value.route;
   deps.dialog.print(
     '',
     DISCOVERY_MESSAGES.found(
@@ -71,19 +67,11 @@ export async function discoverCluster(
     ),
   );
 
-  const limit = pLimit(MAX_CONCURRENT_SCANS);
-  const others = await Promise.all(
-    listed
-      .filter((member) => member !== self)
-      .map((member) => limit(async () => ({ member, routes: await listRoutes(discovery, member, seedRoute, self) }))),
+  const others = await pLimit(MAX_CONCURRENT_HOSTS).map(
+    listed.filter((member) => member !== self),
+    async (member) => ({ member, label: member.name, routes: await listRoutes(discovery, member, seedRoute, self) }),
   );
-  // A login may prompt, so jump hosts are connected one at a time and before the parallel scans.
-  for (const { routes } of others) for (const route of routes) await connectJumpHosts(discovery, route);
-  const scans = await Promise.all(
-    others.map((other) =>
-      limit(async () => ({ ...other, key: await scanFirst(discovery, other.member.name, other.routes) })),
-    ),
-  );
+  const scans = await discovery.logins.scanAll(others);
   const trusted = await deps.hostKeys.review(scans.flatMap(({ key }) => (key.ok ? [key.value] : [])));
 
   const found = new Map<ListedMember, DiscoveredMember>([
@@ -107,12 +95,21 @@ interface Seed {
   readonly self: ListedMember;
 }
 
-async function inspectSeed(discovery: Discovery, route: Route): Promise<Result<Seed, Hint>> {
-  const label = route.destination.host;
-  discovery.dialog.print(`Connecting to ${label} as ${route.user}`);
-  const key = await scanFirst(discovery, label, [route]);
-  if (!key.ok) return key;
-  const opened = await openAndProbe(discovery, key.value, await discovery.hostKeys.review([key.value]));
+async function scanSeeds({ dialog, logins }: Discovery, seeds: readonly Route[]): Promise<Result<HostKey, Hint>> {
+  let firstFailure: Hint | null = null;
+  for (const route of seeds) {
+    const label = route.destination.host;
+    dialog.print(`Connecting to ${label} as ${route.user}`);
+    const key = await logins.scan({ label, routes: [route] });
+    if (key.ok) return key;
+    firstFailure ??= key.error;
+  }
+  return err(firstFailure ?? DISCOVERY_MESSAGES.noValidHost('any member'));
+}
+
+async function inspectSeed(discovery: Discovery, key: HostKey): Promise<Result<Seed, Hint>> {
+  const { label } = key;
+  const opened = await openAndProbe(discovery, key, await discovery.hostKeys.review([key]));
   if (!opened.ok) return opened;
   const { facts } = opened.value;
   if (facts.install === 'absent') {
@@ -165,56 +162,12 @@ function listRoutes(
   });
 }
 
-/** Returns the failure of the first jump host that cannot be used, or null. Each is tried only once. */
-async function connectJumpHosts(discovery: Discovery, { jumps }: Route): Promise<Hint | null> {
-  for (const jump of jumps) {
-    if (!discovery.jumpLogins.has(jump.keyName))
-      discovery.jumpLogins.set(jump.keyName, await connectJumpHost(discovery, jump));
-    const failure = discovery.jumpLogins.get(jump.keyName) ?? null;
-    if (failure !== null) return failure;
-  }
-  return null;
-}
-
-async function connectJumpHost(discovery: Discovery, jump: Route): Promise<Hint | null> {
-  const label = `jump host ${jump.destination.host}`;
-  const key = await scanFirst(discovery, label, [jump]);
-  if (!key.ok) return key.error;
-  if ((await discovery.hostKeys.review([key.value])).length === 0) return explainUntrusted(discovery, key.value);
-  const connected = await discovery.ssh.connect(jump.destination);
-  return connected.ok ? null : LOGIN_MESSAGES.loginFailed(label, connected.error, jump.command);
-}
-
-/** Returns the key of the first route that answers. After a rejected key, no other route is tried. */
-async function scanFirst(
-  discovery: Discovery,
-  label: string,
-  routes: readonly Route[],
-): Promise<Result<HostKey, Hint>> {
-  let firstFailure: Hint | null = null;
-  for (const route of routes) {
-    const jumpFailure = await connectJumpHosts(discovery, route);
-    firstFailure ??= jumpFailure;
-    if (jumpFailure !== null) continue;
-    const key = await discovery.hostKeys.scan(label, route);
-    if (key.ok) return key;
-    if (key.error.rejection !== null) return err(key.error.rejection);
-    firstFailure ??= LOGIN_MESSAGES.unreachable(label, key.error.text, route.command);
-  }
-  return err(firstFailure ?? DISCOVERY_MESSAGES.noValidHost(label));
-}
-
-function explainUntrusted({ dialog }: Discovery, { label, route }: HostKey): Hint {
-  return HOST_KEY_MESSAGES.untrusted(label, dialog.isInteractive ? null : route.command);
-}
-
 async function openAndProbe(
   discovery: Discovery,
   key: HostKey,
   trusted: readonly HostKey[],
 ): Promise<Result<Pick<Seed, 'shell' | 'facts'>, Hint>> {
-  if (!trusted.includes(key)) return err(explainUntrusted(discovery, key));
-  const shell = await discovery.openRootShell(key.label, key.route);
+  const shell = await discovery.logins.open(key, trusted);
   if (!shell.ok) return shell;
   const facts = await probeThroughShell(shell.value);
   if (facts.ok) return ok({ shell: shell.value, facts: facts.value });
@@ -240,7 +193,7 @@ async function reachMember(
   if (!opened.ok) return { route, shell: opened };
   if (isMember(opened.value.facts)) return { route, shell: ok(opened.value.shell) };
   const remaining = routes.slice(routes.indexOf(route) + 1);
-  const next = await scanFirst(discovery, label, remaining);
+  const next = await discovery.logins.scan({ label, routes: remaining });
   if (!next.ok) return { route: null, shell: err(DISCOVERY_MESSAGES.otherHost(label, route.hostName)) };
   discovery.dialog.print(`  ${DISCOVERY_MESSAGES.otherHost(label, route.hostName).text}`);
   const attempt = { key: next, trusted: await discovery.hostKeys.review([next.value]), routes: remaining };

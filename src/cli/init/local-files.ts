@@ -1,20 +1,23 @@
-/** Creates the files of `lockstep init` on this host. An existing file is never replaced, and at most appended to. */
+/** Writes the files of `lockstep init` on this host. */
 import { execFileSync } from 'node:child_process';
 import {
   accessSync,
   appendFileSync,
+  chmodSync,
   constants,
   existsSync,
   linkSync,
   mkdirSync,
   readFileSync,
+  realpathSync,
+  renameSync,
   rmSync,
   statSync,
   writeFileSync,
 } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { dirname, join, relative } from 'node:path';
 import { formatErrorMessage } from '../../adapters/ssh/error-text.ts';
-import { readAccounts } from '../../config/files.ts';
+import { type Owner, readAccounts } from '../../config/files.ts';
 import { SERVICE_USER } from '../../config/system-service.ts';
 import type { Hint } from '../../text/hint.ts';
 import { giveToOwner } from '../shared/directory.ts';
@@ -30,8 +33,8 @@ export function findWriteProblem(path: string): Hint | null {
     return null;
   } catch (error) {
     return {
-      text: `Cannot create files in ${directory}: ${formatErrorMessage(error)}. With sudo, "init" would lose your SSH keys and agent.`,
-      next: 'Run "init" with --config clusters.yaml in a directory of your own, and then copy its files (see docs/setup.md).',
+      text: `Cannot create files in ${directory}: ${formatErrorMessage(error)}.`,
+      next: 'Run "init" in a directory of your own, or name a file there with --config.',
     };
   }
 }
@@ -43,7 +46,26 @@ export function createFile(path: string, text: string, mode: number): Result<nul
     mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
     try {
       writeFileSync(draft, text, { flag: 'wx', mode, flush: true });
+      // The umask must not keep a service from reading the file.
+      chmodSync(draft, mode);
       linkSync(draft, path);
+    } finally {
+      rmSync(draft, { force: true });
+    }
+  });
+}
+
+/** Replaces the file atomically, and keeps its mode and any link to it. Root also keeps its owner. */
+export function replaceFile(path: string, text: string): Result<null, Hint> {
+  return attempt(path, () => {
+    const target = realpathSync(path);
+    const stats = statSync(target);
+    const draft = `${target}.${process.pid}.new`;
+    try {
+      writeFileSync(draft, text, { flag: 'wx', mode: 0o600, flush: true });
+      giveToOwner(draft, stats);
+      chmodSync(draft, stats.mode);
+      renameSync(draft, target);
     } finally {
       rmSync(draft, { force: true });
     }
@@ -62,21 +84,26 @@ export function appendLines(path: string, lines: readonly string[]): Result<null
 }
 
 /** Generates the key in `scratchDirectory`, because ssh-keygen would replace an existing `.pub` file. */
-export function createKey(path: string, scratchDirectory: string): Result<null, Hint> {
+export function createKey(path: string, scratchDirectory: string, serviceOwner: Owner | null): Result<null, Hint> {
   const draft = join(scratchDirectory, 'key');
   const generated = attempt(path, () => {
     execFileSync('ssh-keygen', ['-q', '-t', 'ed25519', '-N', '', '-C', 'lockstep', '-f', draft], { stdio: 'pipe' });
   });
   const created = generated.ok ? createFile(path, readFileSync(draft, 'utf8'), 0o600) : generated;
-  const owned = created.ok ? attempt(path, () => giveToService(path)) : created;
+  const owned = created.ok ? attempt(path, () => giveToOwner(path, serviceOwner ?? findPackageOwner(path))) : created;
   if (!owned.ok || existsSync(`${path}.pub`)) return owned;
   return createFile(`${path}.pub`, readFileSync(`${draft}.pub`, 'utf8'), 0o644);
 }
 
-/** If root writes into the directory of the packaged service, the service's user must be able to read the key. */
-function giveToService(path: string): void {
+/** The Debian package creates the service's directory before there is a service. Its user must be able to read a key there. */
+function findPackageOwner(path: string): Owner | null {
   const account = readAccounts().find(({ name }) => name === SERVICE_USER);
-  if (statSync(dirname(path)).gid === account?.gid) giveToOwner(path, account);
+  return statSync(dirname(path)).gid === account?.gid ? account : null;
+}
+
+export function formatPath(path: string): string {
+  const short = relative(process.cwd(), path);
+  return short.startsWith('..') ? path : short;
 }
 
 function attempt(path: string, write: () => void): Result<null, Hint> {

@@ -11,34 +11,43 @@ import type { RootShell } from './root-shell.ts';
 
 export interface MemberPolicy extends Pick<InstallSettings, 'groups' | 'policy'> {
   readonly member: string;
-  /** The groups of a member that keeps its policy, or null if it gets `groups`. */
-  readonly kept: readonly StepGroup[] | null;
+  /** The groups that the member allows now, or null if it is not set up. */
+  readonly before: readonly StepGroup[] | null;
+  readonly after: readonly StepGroup[];
+}
+
+export interface RequestedAccess {
+  readonly options: AccessOptions;
+  readonly access: InstalledAccess;
+  readonly addedGroups: readonly StepGroup[];
 }
 
 /** Returns the policy of each member that was reached. */
 export async function chooseMemberPolicies(
   members: readonly Pick<DiscoveredMember, 'name' | 'shell'>[],
-  options: AccessOptions,
-  access: InstalledAccess,
+  { options, access, addedGroups }: RequestedAccess,
 ): Promise<readonly MemberPolicy[]> {
-  const requested = choosePolicy(options, access);
   const reached = members.flatMap(({ name, shell }) => (shell.ok ? [{ member: name, shell: shell.value }] : []));
-  if (options.groups !== null || options.access === 'read-only') {
-    return reached.map(({ member }) => ({ member, kept: null, ...requested }));
-  }
   const current = await Promise.all(
-    reached.map(async ({ member, shell }) => {
-      const allowed = await readAllowedGroups(shell);
-      const leavesReadOnly = options.access === 'restricted' && allowed?.length === 0;
-      return { member, kept: leavesReadOnly ? null : allowed };
-    }),
+    reached.map(async ({ member, shell }) => ({ member, before: await readAllowedGroups(shell) })),
   );
-  const existing = current.map(({ kept }) => kept).filter((kept) => kept !== null);
-  const common = STEP_GROUPS.filter((group) => existing.every((kept) => kept.includes(group)));
-  const forNewMember = existing.length === 0 ? requested : { ...requested, groups: common };
-  return current.map(({ member, kept }) =>
-    kept === null ? { member, kept, ...forNewMember } : { member, kept, groups: requested.groups, policy: 'keep' },
-  );
+  const requested = choosePolicy(options, access);
+  const isKept = (groups: readonly StepGroup[] | null): groups is readonly StepGroup[] =>
+    groups !== null &&
+    options.groups === null &&
+    options.access !== 'read-only' &&
+    !(options.access === 'restricted' && groups.length === 0);
+  const kept = current.map(({ before }) => before).filter(isKept);
+  const common = STEP_GROUPS.filter((group) => kept.every((groups) => groups.includes(group)));
+  const defaults = addedGroups.length > 0 ? [] : requested.groups;
+  const forOthers = kept.length > 0 ? common : defaults;
+  return current.map(({ member, before }) => {
+    const base = isKept(before) ? before : forOthers;
+    const after = STEP_GROUPS.filter((group) => base.includes(group) || addedGroups.includes(group));
+    if (isKept(before) && after.length === before.length)
+      return { member, before, after, groups: requested.groups, policy: 'keep' };
+    return { member, before, after, groups: after, policy: requested.policy };
+  });
 }
 
 /** Asks the installed program, which ignores a file that others can change. Returns null if the member is not set up. */

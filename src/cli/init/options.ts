@@ -1,24 +1,27 @@
 /** Parses and validates the arguments of `lockstep init`. */
-import { isIPv6 } from 'node:net';
-import { resolve } from 'node:path';
-import { parseHost, parseUser } from '../../config/values.ts';
 import { CLUSTER_NAME_PATTERN } from '../../domain/common/ids.ts';
 import type { Problem } from '../../domain/common/problem.ts';
 import { err, ok, type Result } from '../../domain/common/result.ts';
-import { parseHop, SAFE_JUMP_USER, type SshHop } from '../../domain/observation/ssh-route.ts';
+import type { StepGroup } from '../../domain/plan/step-groups.ts';
 import { formatShellUsage } from '../../messages/cli/manual.ts';
-import { ACCESS_OPTION_TYPES, type AccessOptions, parseAccessOptions } from '../member-setup/settings.ts';
+import type { Hint } from '../../text/hint.ts';
+import { ACCESS_OPTION_TYPES, type AccessOptions, parseAccessOptions, parseGroups } from '../member-setup/settings.ts';
 import { parseOptions } from '../shared/options.ts';
 import type { Destination } from './admin-ssh.ts';
+import { LOGIN_OPTION_TYPES, type LoginOptions, parseDestination, parseLoginOptions } from './login-options.ts';
 
 export interface InitOptions {
-  /** The member that the administrator named. */
-  readonly seed: Destination;
+  /** The member that the administrator named. Without one, the cluster must be configured already. */
+  readonly seed: Destination | null;
+  readonly login: LoginOptions;
   readonly name: string | null;
   readonly access: AccessOptions;
+  /** The groups that each member gets in addition to its own. */
+  readonly addedGroups: readonly StepGroup[];
+  /** As they were typed. `team.ts` parses them, which for a name needs the configuration. */
+  readonly channels: readonly string[];
+  readonly people: readonly string[];
   readonly config: string | undefined;
-  /** Absolute path of the OpenSSH configuration that replaces the user's and the system's. */
-  readonly sshConfig: string | null;
   readonly assumesYes: boolean;
   readonly acceptsNewHostKeys: boolean;
   readonly isDryRun: boolean;
@@ -26,9 +29,11 @@ export interface InitOptions {
 
 const OPTION_TYPES = {
   ...ACCESS_OPTION_TYPES,
+  ...LOGIN_OPTION_TYPES,
   name: 'string',
-  jump: 'string',
-  'ssh-config': 'string',
+  channel: 'lines',
+  person: 'lines',
+  'add-groups': 'string',
   config: 'string',
   yes: 'boolean',
   'accept-new-host-keys': 'boolean',
@@ -39,60 +44,54 @@ export function parseInitOptions(args: readonly string[]): Result<InitOptions, P
   const parsed = parseOptions(args, OPTION_TYPES, formatShellUsage('init'));
   if (!parsed.ok) return parsed;
   const { values, rest } = parsed.value;
-  const [typed] = rest;
-  if (typed === undefined || rest.length > 1) {
-    return err({
-      text: '"init" requires exactly one member, written as you would for ssh. It finds the others.',
-      next: 'lockstep init USER@MEMBER',
-    });
-  }
-  const seed = parseLogin(typed);
-  if (seed === null) {
-    return err({
-      text: `${JSON.stringify(typed)} is not an SSH destination.`,
-      next: 'Use [USER@]HOST[:PORT] or an alias from ~/.ssh/config, for example: lockstep init ubuntu@10.0.0.1',
-    });
-  }
-  const jumps = values.jump?.split(',') ?? [];
-  const invalidJump = jumps.find((hop) => !isValidJump(hop));
-  if (invalidJump !== undefined) {
-    return err({
-      text: `Invalid jump host ${JSON.stringify(invalidJump)}.`,
-      next: 'Use --jump [USER@]HOST[:PORT], and separate several with commas.',
-    });
-  }
+  const login = parseLoginOptions(values);
+  if (!login.ok) return login;
+  const seed = parseSeed(rest, login.value);
+  if (!seed.ok) return seed;
   if (values.name !== undefined && !CLUSTER_NAME_PATTERN.test(values.name)) {
     return err({
       text: `Invalid cluster name ${JSON.stringify(values.name)}. A name has up to 63 letters, digits, dots, hyphens and underscores.`,
       next: 'Use, for example, --name prod',
     });
   }
-  const access = parseAccessOptions(values);
+  const added = values['add-groups'];
+  if (added !== undefined && (values.access !== undefined || values.allow !== undefined)) {
+    return err({
+      text: '--add-groups keeps the groups that the members allow, so it cannot be combined with --access or --allow.',
+      next: 'Leave out one of the options.',
+    });
+  }
+  const addedGroups = added === undefined ? ok([]) : parseGroups(added);
+  if (!addedGroups.ok) return addedGroups;
+  const access = parseAccessOptions(addedGroups.value.length === 0 ? values : { ...values, access: 'restricted' });
   if (!access.ok) return access;
   return ok({
-    seed: { ...seed, jumps },
+    seed: seed.value,
+    login: login.value,
     name: values.name ?? null,
     access: access.value,
+    addedGroups: addedGroups.value,
+    channels: values.channel?.split('\n') ?? [],
+    people: values.person?.split('\n') ?? [],
     config: values.config,
-    sshConfig: values['ssh-config'] === undefined ? null : resolve(values['ssh-config']),
     assumesYes: values.yes,
     acceptsNewHostKeys: values['accept-new-host-keys'],
     isDryRun: values['dry-run'],
   });
 }
 
-/** As in ssh, the user name extends to the last `@`, and an IPv6 address needs brackets only before a port. */
-function parseLogin(typed: string): SshHop | null {
-  const text = typed.replace(/^ssh:\/\//, '');
-  const at = text.lastIndexOf('@');
-  const user = at === -1 ? null : text.slice(0, at);
-  const address = text.slice(at + 1);
-  const hop = parseHop(isIPv6(address) ? `[${address}]` : address);
-  if (hop === null || !parseHost(hop.host).ok || (user !== null && !parseUser(user).ok)) return null;
-  return { ...hop, user };
-}
-
-function isValidJump(text: string): boolean {
-  const hop = parseHop(text);
-  return hop !== null && parseHost(hop.host).ok && (hop.user === null || SAFE_JUMP_USER.test(hop.user));
+function parseSeed([typed, extra]: readonly string[], { user, jumps }: LoginOptions): Result<Destination | null, Hint> {
+  if (typed === undefined) return ok(null);
+  if (extra !== undefined) {
+    return err({
+      text: '"init" takes only one member, written as you would for ssh. It finds the others.',
+      next: 'lockstep init USER@MEMBER',
+    });
+  }
+  const hop = parseDestination(typed);
+  if (hop !== null) return ok({ ...hop, user: user ?? hop.user, jumps });
+  return err({
+    text: `${JSON.stringify(typed)} is not an SSH destination.`,
+    next: 'Use [USER@]HOST[:PORT] or an alias from ~/.ssh/config, for example: lockstep init ubuntu@10.0.0.1',
+  });
 }

@@ -1,16 +1,18 @@
 /** Works out how the administrator's ssh reaches a host: its address, its jump hosts and its known_hosts entries. */
 import { readFileSync } from 'node:fs';
-import { homedir } from 'node:os';
 import {
   findHostEntries,
   formatKnownHostsName,
   type KnownHostsEntry,
   parseKnownHosts,
 } from '../../adapters/ssh/known-hosts.ts';
+import type { Owner } from '../../config/files.ts';
 import { parseHost } from '../../config/values.ts';
 import { err, ok, type Result } from '../../domain/common/result.ts';
-import { parseHop } from '../../domain/observation/ssh-route.ts';
+import type { ClusterConfig, Member } from '../../domain/observation/cluster-config.ts';
+import { formatHop, parseHop, requireRoute } from '../../domain/observation/ssh-route.ts';
 import type { AdminSsh, Destination, SshSettingsDump } from './admin-ssh.ts';
+import type { LoginOptions } from './login-options.ts';
 
 export interface Route {
   readonly destination: Destination;
@@ -66,7 +68,7 @@ export async function resolveRoute(ssh: AdminSsh, destination: Destination, dept
     jumps: jumps.value,
     keyName,
     hasKeyAlias: settings.has('hostkeyalias'),
-    knownKeys: listKnownHostsFiles(settings).flatMap((path) => readKnownKeys(path, keyName)),
+    knownKeys: listKnownHostsFiles(settings, ssh.home).flatMap((path) => readKnownKeys(path, keyName)),
     loginSettings: JSON.stringify(LOGIN_KEYWORDS.map((keyword) => settings.get(keyword))),
   });
 }
@@ -85,10 +87,10 @@ async function resolveJumps(
 }
 
 /** ssh does not quote the paths that it prints, and older versions do not expand `~`. */
-function listKnownHostsFiles(settings: SshSettingsDump): readonly string[] {
+function listKnownHostsFiles(settings: SshSettingsDump, home: string): readonly string[] {
   return ['userknownhostsfile', 'globalknownhostsfile']
     .flatMap((keyword) => settings.get(keyword)?.split(/ (?=[/~])/) ?? [])
-    .map((path) => path.replace(/^~(?=\/)/, homedir));
+    .map((path) => path.replace(/^~(?=\/)/, () => home));
 }
 
 /** As in ssh, a file that cannot be read vouches for nothing. */
@@ -107,6 +109,50 @@ export function findKeyEntries(knownHosts: Buffer, keyName: string): readonly Kn
 
 export function isSameHost(one: Route, other: Route): boolean {
   return one.hostName === other.hostName && one.port === other.port;
+}
+
+/** The OpenSSH configuration of a service has its own identity, so only an administrator's own cluster entry counts. */
+export function chooseSshConfig(
+  login: LoginOptions,
+  cluster: ClusterConfig | null,
+  serviceOwner: Owner | null,
+): string | null {
+  return login.sshConfig ?? (serviceOwner === null ? cluster?.ssh.configPath : null) ?? null;
+}
+
+/** Returns the administrator's route to each configured member. */
+export async function listMemberRoutes(
+  ssh: AdminSsh,
+  cluster: ClusterConfig,
+  login: LoginOptions,
+): Promise<Result<readonly { readonly name: string; readonly route: Route }[], string>> {
+  const members = [];
+  for (const member of cluster.members) {
+    const route = await findMemberRoute(ssh, cluster, member, login);
+    if (!route.ok) return route;
+    members.push({ name: member.name, route: route.value });
+  }
+  return ok(members);
+}
+
+/**
+ * Prefers the member's name if it is an alias of the configured host, because the alias has the administrator's settings.
+ * Without a proxy of their own, the administrator passes the cluster's jump hosts.
+ */
+async function findMemberRoute(
+  ssh: AdminSsh,
+  cluster: ClusterConfig,
+  member: Member,
+  { user, jumps }: LoginOptions,
+): Promise<Result<Route, string>> {
+  const configured = requireRoute({ member, ssh: cluster.ssh });
+  const byHost = await resolveRoute(ssh, { ...configured.destination, user, jumps });
+  if (!byHost.ok) return byHost;
+  const hasAlias = member.name !== member.host && parseHost(member.name).ok;
+  const byName = hasAlias ? await resolveRoute(ssh, { user, host: member.name, port: null, jumps }) : byHost;
+  const route = byName.ok && isSameHost(byName.value, byHost.value) ? byName.value : byHost.value;
+  if (route.proxy !== null || configured.jumps.length === 0) return ok(route);
+  return resolveRoute(ssh, { ...route.destination, jumps: configured.jumps.map((hop) => formatHop({ ...hop, user })) });
 }
 
 export interface MemberHosts {
@@ -138,7 +184,7 @@ export async function listCandidateRoutes(ssh: AdminSsh, seed: Route, hosts: Mem
   const listRoutes = async (host: string | null, port: number | null = null): Promise<readonly Route[]> => {
     if (host === null || !parseHost(host).ok) return [];
     const own = await resolveHost(host, seed.destination.port);
-    if (own.some(hasOwnSettings)) return port === null ? own : resolveHost(host, port);
+    if (own.some(hasOwnSettings) || !hasOwnSettings(seed)) return port === null ? own : resolveHost(host, port);
     const alias = seed.hasKeyAlias ? { hostKeyAlias: formatKnownHostsName(host, port ?? seed.port) } : {};
     const inherited = await resolveRoute(ssh, {
       ...seed.destination,

@@ -3,19 +3,13 @@
 #
 # The settings above:
 #
-#   ACTION      install, remove, update, which replaces only the program, or extend, which only adds ALLOW to the policy
+#   ACTION      install, remove, or update, which replaces only the program
 #   ACCOUNT     the system user that Lockstep logs in as
 #   KEYS        the public keys to authorize, one per line
 #   OTHER_KEYS  keep or remove: what happens to the account's other keys
 #   FROM        the addresses that may use these keys, `any`, or empty to keep the current restriction
 #   ALLOW       the step groups for the policy file, separated by spaces
 #   POLICY      replace or keep: what happens to an existing policy file
-set -u
-set -f
-PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin LC_ALL=C
-export PATH LC_ALL
-umask 022
-
 PROGRAM=/usr/local/bin/lockstep-member
 POLICY_DIR=/etc/lockstep
 POLICY_FILE=$POLICY_DIR/member.conf
@@ -31,53 +25,8 @@ SUDOERS_FILE=/etc/sudoers.d/zz-$FILE_NAME
 FORCED_COMMAND="$PROGRAM --ssh"
 NEWLINE='
 '
-RESULT=unchanged
-STAGED=
-
-# fail MESSAGE NEXT_STEP
-fail() {
-  printf 'error: %s\nNext: %s\n' "$1" "$2" >&2
-  exit 1
-}
-
-# warn CODE LINE...
-warn() {
-  printf 'warning [%s]: ' "$1" >&2
-  shift
-  printf '%s\n' "$@" >&2
-}
-
-report_change() {
-  RESULT=changed
-  printf '%s\n' "$1"
-}
-
-# must COMMAND...: stops the script if the command fails.
-must() {
-  command_output=$("$@" 2>&1) || fail "$* failed: $command_output" 'Fix the cause and run the script again.'
-}
 
 # ---- Files
-
-# stage_file PATH MODE TEXT: writes the text to $STAGED, next to PATH. sudo ignores a file with a dot in its name.
-stage_file() {
-  STAGED=$(mktemp "${1%/*}/.lockstep.XXXXXX") && printf '%s\n' "$3" >"$STAGED" ||
-    fail "cannot write to ${1%/*}" "Check that it is writable and not full: df -h ${1%/*}"
-  must chown 0:0 "$STAGED"
-  must chmod "$2" "$STAGED"
-}
-
-# write_file PATH MODE TEXT: replaces the file atomically, unless it already has this text and mode and belongs to root.
-write_file() {
-  if [ -f "$1" ] && [ ! -L "$1" ] && [ "$(stat -c '%u %g %a' "$1")" = "0 0 $2" ] && [ "$(cat "$1")" = "$3" ]; then
-    return 0
-  fi
-  stage_file "$@"
-  must sync "$STAGED"
-  must mv -fT "$STAGED" "$1"
-  STAGED=
-  report_change "wrote $1"
-}
 
 # make_root_directory PATH: sshd reads the key file as the account, so everyone can read the directory.
 make_root_directory() {
@@ -87,12 +36,6 @@ make_root_directory() {
   must chown 0:0 "$1"
   must chmod 00755 "$1"
   report_change "wrote $1/"
-}
-
-remove_file() {
-  [ -e "$1" ] || [ -L "$1" ] || return 0
-  must rm -f "$1"
-  report_change "removed $1"
 }
 
 remove_empty_directory() {
@@ -336,28 +279,9 @@ install_access() {
   report_policy
 }
 
-require_program() {
-  [ -f "$PROGRAM" ] || fail "$PROGRAM is not installed, so nothing was changed" \
-    'Check that this is the right host. To set up a new member, use lockstep member-setup CLUSTER.'
-}
-
-# Rewriting a file that others can change would put their lines into effect.
-extend_access() {
-  require_program
-  POLICY=keep
-  install_policy
-  is_policy_protected || fail "$POLICY_FILE is a link, or a user other than root can change it or its directory" \
-    "Review the file, run this, and try again: chown root $POLICY_DIR $POLICY_FILE && chmod go-w $POLICY_DIR $POLICY_FILE"
-  policy_text=$(cat "$POLICY_FILE") || fail "cannot read $POLICY_FILE" 'Fix the cause and run the script again.'
-  for group in $ALLOW; do
-    policy_lists "$group" || policy_text="$policy_text${NEWLINE}allow $group"
-  done
-  write_file "$POLICY_FILE" 644 "$policy_text"
-  report_policy
-}
-
 update_access() {
-  require_program
+  [ -f "$PROGRAM" ] || fail "$PROGRAM is not installed, so nothing was changed" \
+    'Check that this is the right host. To set up a new member, use lockstep init.'
   write_file "$PROGRAM" 755 "$(print_program)"
   must "$PROGRAM" version
 }
@@ -381,13 +305,9 @@ remove_access() {
 }
 
 main() {
-  [ "$(id -u)" = 0 ] || fail 'this script must run as root' 'Run it with: sudo sh'
   if [ -n "$ACCOUNT" ] && account_exists && ! is_own_account; then
     fail "the user $ACCOUNT exists and was not created by this script, so nothing was changed" \
       'Use an account of its own: pass --user lockstep-member or another unused name, and set ssh.user in clusters.yaml to it.'
   fi
-  trap '[ -z "$STAGED" ] || rm -f "$STAGED"' EXIT
-  trap 'exit 1' HUP INT TERM
   "${ACTION}_access"
-  echo "$RESULT"
 }

@@ -15,7 +15,6 @@ import {
   chooseUser,
   listConfigChanges,
   parseAccessOptions,
-  parseGroups,
 } from './settings.ts';
 import { parseOptions } from '../shared/options.ts';
 import { readConfigured, selectCluster } from '../shared/setup.ts';
@@ -26,7 +25,6 @@ const OPTION_TYPES = {
   'public-key': 'string',
   remove: 'boolean',
   'program-only': 'boolean',
-  'add-groups': 'string',
   config: 'string',
 } as const;
 
@@ -44,18 +42,6 @@ export async function memberSetupCommand(args: readonly string[]): Promise<numbe
       });
     }
     return printScript({ action: 'update' }, args);
-  }
-  if (values['add-groups'] !== undefined) {
-    const groups = parseGroups(values['add-groups']);
-    if (!groups.ok) return reportUsageError(groups.error);
-    const ownWords = args.includes('--add-groups') ? 2 : 1;
-    if (args.length > ownWords) {
-      return reportUsageError({
-        text: '--add-groups prints the same script for every member of every cluster, so it takes no other argument.',
-        next: `lockstep member-setup --add-groups ${groups.value.join(',')}`,
-      });
-    }
-    return printScript({ action: 'extend', groups: groups.value }, args);
   }
   if (rest.length > 1) {
     return reportUsageError({ text: '"member-setup" takes at most one cluster name.', next: usage });

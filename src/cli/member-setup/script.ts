@@ -1,7 +1,7 @@
 /** Builds the install script for a member from its settings, the member program and `install.sh`. */
-import { readFileSync } from 'node:fs';
 import type { StepGroup } from '../../domain/plan/step-groups.ts';
 import { buildInstalledProgram } from '../../lxd/program.ts';
+import { buildRootScript } from '../shared/root-script.ts';
 
 export interface InstallSettings {
   readonly action: 'install';
@@ -21,28 +21,22 @@ export interface InstallSettings {
 export type SetupSettings =
   | InstallSettings
   | { readonly action: 'remove'; readonly user: string }
-  | { readonly action: 'update' }
-  | { readonly action: 'extend'; readonly groups: readonly StepGroup[] };
+  | { readonly action: 'update' };
 
 const PROGRAM_END = 'END_OF_LOCKSTEP_MEMBER';
 
-/** The script is one brace group, which a shell reads to its end before it runs any of it. A truncated copy does nothing. */
 export function buildSetupScript(settings: SetupSettings, version: string): string {
-  const hasProgram = settings.action === 'install' || settings.action === 'update';
-  return [
-    '#!/bin/sh\n{\n',
-    `# Printed by "lockstep member-setup" of Lockstep ${version}. It contains no secrets.\n`,
-    ...Object.entries(toVariables(settings)).map(([name, value]) => `${name}='${value.replaceAll("'", `'\\''`)}'\n`),
-    '\n',
-    readFileSync(new URL('install.sh', import.meta.url), 'utf8').replaceAll('\r\n', '\n'),
-    hasProgram ? formatProgramFunction(buildInstalledProgram({ version })) : '',
-    '\nmain </dev/null\n}\n',
-  ].join('');
+  return buildRootScript({
+    command: 'member-setup',
+    version,
+    variables: toVariables(settings),
+    source: new URL('install.sh', import.meta.url),
+    functions: settings.action === 'remove' ? '' : formatProgramFunction(buildInstalledProgram({ version })),
+  });
 }
 
 function toVariables(settings: SetupSettings): Readonly<Record<string, string>> {
   if (settings.action === 'update') return { ACTION: settings.action, ACCOUNT: '' };
-  if (settings.action === 'extend') return { ACTION: settings.action, ACCOUNT: '', ALLOW: settings.groups.join(' ') };
   const common = { ACTION: settings.action, ACCOUNT: settings.user };
   if (settings.action === 'remove') return common;
   return {

@@ -1,7 +1,7 @@
 /** Validates the options that `member-setup` and `init` share, and combines them with a cluster's configuration. */
 import { isIP } from 'node:net';
 import { err, ok, type Result } from '../../domain/common/result.ts';
-import { DEFAULT_GROUPS, STEP_GROUPS, type StepGroup } from '../../domain/plan/step-groups.ts';
+import { ACCESS_LEVELS, DEFAULT_GROUPS, STEP_GROUPS, type StepGroup } from '../../domain/plan/step-groups.ts';
 import { type AccessMode, type ClusterConfig, findLoginUser } from '../../domain/observation/cluster-config.ts';
 import { MEMBER_SETUP_ERRORS } from '../../messages/cli/member-setup.ts';
 import type { Hint } from '../../text/hint.ts';
@@ -29,20 +29,25 @@ export const ACCESS_OPTION_TYPES = { access: 'string', allow: 'string', user: 's
 export function parseAccessOptions(
   typed: Readonly<Record<keyof typeof ACCESS_OPTION_TYPES, string | undefined>>,
 ): Result<AccessOptions, Hint> {
-  const { access = typed.allow === undefined ? null : 'restricted', user = null } = typed;
+  const { access = null, user = null } = typed;
   if (access !== null && access !== 'read-only' && access !== 'restricted')
     return err(MEMBER_SETUP_ERRORS.invalidAccess(access));
-  if (access === 'read-only' && typed.allow !== undefined) {
+  const groups = typed.allow === undefined ? ok(null) : parseGroups(typed.allow);
+  if (!groups.ok) return groups;
+  const allowed = groups.value === null ? ({ access, groups: null } as const) : allowGroups(groups.value);
+  if (access !== null && access !== allowed.access) {
     return err({
-      text: '--allow permits changes, so it cannot be combined with --access read-only.',
+      text: `--allow ${typed.allow} cannot be combined with --access ${access}.`,
       next: 'Leave out either --allow or --access.',
     });
   }
   if (user !== null && !isUsableName(user)) return err(MEMBER_SETUP_ERRORS.invalidUser(user, DEFAULT_USER));
-  const groups = typed.allow === undefined ? ok(null) : parseGroups(typed.allow);
-  if (!groups.ok) return groups;
   const from = typed.from === undefined ? ok(null) : parseSources(typed.from);
-  return from.ok ? ok({ access, groups: groups.value, user, from: from.value }) : from;
+  return from.ok ? ok({ ...allowed, user, from: from.value }) : from;
+}
+
+export function allowGroups(groups: readonly StepGroup[]): Pick<AccessOptions, 'access' | 'groups'> {
+  return { access: groups.length === 0 ? 'read-only' : 'restricted', groups };
 }
 
 function isUsableName(user: string): boolean {
@@ -50,13 +55,14 @@ function isUsableName(user: string): boolean {
 }
 
 export function parseGroups(text: string): Result<readonly StepGroup[], Hint> {
-  if (text === 'all') return ok(STEP_GROUPS);
+  const level = text === 'all' ? STEP_GROUPS : ACCESS_LEVELS.get(text);
+  if (level !== undefined) return ok(level);
   const names = text.split(',').map((name) => name.trim());
   const unknown = names.find((name) => !STEP_GROUPS.some((group) => group === name));
   if (unknown === undefined) return ok(STEP_GROUPS.filter((group) => names.includes(group)));
   return err({
     text: `Unknown step group ${JSON.stringify(unknown)}.`,
-    next: `Use "all", or any of these separated by commas: ${STEP_GROUPS.join(',')}`,
+    next: `Use watch, repair, maintain or all, or any of these separated by commas: ${STEP_GROUPS.join(',')}`,
   });
 }
 

@@ -56,8 +56,7 @@ export async function queryCommand(name: QueryName, args: readonly string[]): Pr
 }
 
 interface StatusOptions {
-  /** Path of clusters.yaml. */
-  readonly config: string;
+  readonly config?: string | undefined;
   readonly data?: string | undefined;
   /** Defaults to all clusters. */
   readonly cluster?: string | undefined;
@@ -66,7 +65,7 @@ interface StatusOptions {
 /** Runs `lockstep status` as part of another command, and returns its exit code. It installs no signal handlers. */
 export function runStatus({ config, data, cluster }: StatusOptions): Promise<number> {
   const args = [
-    `--config=${config}`,
+    ...(config === undefined ? [] : [`--config=${config}`]),
     ...(data === undefined ? [] : [`--data=${data}`]),
     ...(cluster === undefined ? [] : [cluster]),
   ];

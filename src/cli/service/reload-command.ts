@@ -18,9 +18,13 @@ export async function reloadCommand(args: readonly string[]): Promise<number> {
   const parsed = parseOptionsOnly(args, { data: 'string' } as const, USAGE);
   if (!parsed.ok) return reportUsageError(parsed.error);
   const opened = openDataDir(parsed.value.data, 'database');
-  if (!opened.ok) return opened.exitCode;
-  const result = await requestReload(opened.setup.dataDir);
-  if (!result.ok) return reportUsageError(formatReloadError(opened.setup.dataDir, result.error));
+  return opened.ok ? reloadService(opened.setup.dataDir) : opened.exitCode;
+}
+
+/** Prints the result, and returns the exit code. */
+export async function reloadService(dataDir: string): Promise<number> {
+  const result = await requestReload(dataDir);
+  if (!result.ok) return reportUsageError(formatReloadError(dataDir, result.error));
   for (const line of result.value.lines) {
     if (result.value.ok) process.stdout.write(`${toVisibleLine(line)}\n`);
     else printStderr(toVisibleLine(line));

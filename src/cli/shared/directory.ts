@@ -2,7 +2,7 @@
  * Creates a data directory one level at a time. Node 20's recursive mkdir never returns on a file system that rejects
  * new directories with ENOENT, such as /proc.
  */
-import { lchownSync, mkdirSync, statSync } from 'node:fs';
+import { lchownSync, mkdirSync, realpathSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { Owner } from '../../config/files.ts';
 import { findErrorCode } from '../../domain/common/errors.ts';
@@ -34,4 +34,16 @@ function makeWithParents(path: string, owner: Owner | null): void {
 
 export function giveToOwner(path: string, owner: Owner | null): void {
   if (owner !== null && process.getuid?.() === 0) lchownSync(path, owner.uid, owner.gid);
+}
+
+export function isSameFile(one: string, other: string): boolean {
+  return resolveFile(one) === resolveFile(other);
+}
+
+function resolveFile(path: string): string {
+  try {
+    return realpathSync(path);
+  } catch {
+    return path;
+  }
 }

@@ -3,7 +3,7 @@ import { isKnownLogin } from '../../config/login.ts';
 import type { Config } from '../../config/load.ts';
 import type { ConfigProblem } from '../../config/problem.ts';
 import { isIndividual } from '../../config/values.ts';
-import { getPlatform } from '../../domain/common/person.ts';
+import { getPlatform, type Platform } from '../../domain/common/person.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import { findMissingLink } from '../../domain/policy/identity.ts';
 import { IDENTITY_WARNINGS } from '../../messages/people.ts';
@@ -19,10 +19,12 @@ export function listIdentityWarnings({ clusters, clustersPath }: Config): readon
     ...hint,
   });
   const unknown = listLogins(real).filter((principal) => !isKnownLogin(principal.slice('console:'.length)));
-  const unlinked = [...new Set(real.flatMap(listUnlinkedOperators))];
+  const links = real.flatMap(listMissingLinks);
+  const unlinked = [...new Set(links.map(({ operator }) => operator))];
+  const platforms = [...new Set(links.flatMap((link) => link.platforms))];
   return [
     ...(unknown.length === 0 ? [] : [warn('roles', IDENTITY_WARNINGS.unknownLogins(unknown))]),
-    ...(unlinked.length === 0 ? [] : [warn('people', IDENTITY_WARNINGS.unlinked(unlinked))]),
+    ...(unlinked.length === 0 ? [] : [warn('people', IDENTITY_WARNINGS.unlinked(unlinked, platforms))]),
   ];
 }
 
@@ -36,9 +38,12 @@ function listLogins(clusters: readonly ClusterConfig[]): readonly string[] {
 }
 
 /** A group's members are unknown here, so it is reported only if the file lists no one. */
-function listUnlinkedOperators(cluster: ClusterConfig): readonly string[] {
+function listMissingLinks(cluster: ClusterConfig): readonly { operator: string; platforms: readonly Platform[] }[] {
   if (cluster.approvals.allowRequester) return [];
   return cluster.roles.operators
     .filter((operator) => operator !== '*' && (isIndividual(operator) || cluster.people === undefined))
-    .filter((operator) => findMissingLink(cluster, operator, cluster.roles.approvers) !== null);
+    .flatMap((operator) => {
+      const link = findMissingLink(cluster, operator, cluster.roles.approvers);
+      return link === null ? [] : [{ operator, platforms: link.platforms }];
+    });
 }

@@ -5,6 +5,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { wasRunWithSudo } from '../../config/caller.ts';
 import { isRecord } from '../../domain/common/json.ts';
 
 export interface Installation {
@@ -37,15 +38,17 @@ export function expandBundledPaths(text: string, cwd = process.cwd(), folder = f
 
 /** Matches the commands that have an npm script of the same name. */
 const NPM_SCRIPT = /^(?:start|console|demo)(?: |$)/;
+const RUNS_AS_USER = /^(?:init|update-program|service-setup)(?: |$)/;
 
 /**
  * Formats a command for this installation: `npm run` or `npx lockstep` in a checkout, `npx lockstep` in a project that
- * depends on it, and otherwise `lockstep`.
+ * depends on it, and otherwise `lockstep`. After a command with sudo, the next one needs it too.
  */
 export function formatCliCommand(args: string, cwd = process.cwd(), folder = findInstallation()?.folder): string {
   if (folder === cwd && NPM_SCRIPT.test(args)) return `npm run --silent ${args.replace(' ', ' -- ')}`;
   const isInProject = folder !== undefined && ['', join('node_modules', 'lockstep')].includes(relative(cwd, folder));
-  return `${isInProject ? 'npx ' : ''}lockstep ${args}`;
+  const needsSudo = wasRunWithSudo() && !RUNS_AS_USER.test(args);
+  return `${needsSudo ? 'sudo ' : ''}${isInProject ? 'npx ' : ''}lockstep ${args}`;
 }
 
 export function readVersion(): string {

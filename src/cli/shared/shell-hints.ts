@@ -41,6 +41,11 @@ export function formatCommandWithPaths(line: string, paths: PathOptions): string
   return formatCliCommand([line, ...formatPathOptions(paths)].join(' '));
 }
 
+/** Formats a command with the arguments that it was given, to run it again. */
+export function formatCommandLine(name: string, args: readonly string[]): string {
+  return formatCliCommand([name, ...args.map(quoteForShell)].join(' '));
+}
+
 function formatNameOption(command: string, { as }: HintPaths): readonly string[] {
   return as !== undefined && needsService(command) ? [`--as ${quoteForShell(as)}`] : [];
 }

@@ -1,6 +1,5 @@
 /** Message params for the reasons why a cluster's access mode, or a member's policy, program or disk, does not allow a change. */
 import type { ClusterName, MemberName } from '../common/ids.ts';
-import type { MemberObservation } from '../observation/observation.ts';
 import type { StepGroup } from './step-groups.ts';
 
 interface OnMembers {
@@ -8,20 +7,15 @@ interface OnMembers {
   readonly members: readonly MemberName[];
 }
 
-interface OnHosts {
-  /** The SSH addresses of the members, for the command that allows a group there. */
-  readonly hosts: readonly Pick<MemberObservation, 'host' | 'port'>[];
-}
-
 export interface AccessRefusals {
   /** `groups`: the step groups that the change needs. Empty if they are not known. */
-  'read-only': OnHosts & { readonly cluster: ClusterName; readonly groups: readonly StepGroup[] };
+  'read-only': { readonly cluster: ClusterName; readonly groups: readonly StepGroup[] };
   'program-outdated': OnMembers;
   /** The probe did not say which program the members have, or what it allows. */
   'program-unreported': OnMembers;
-  'groups-missing': OnMembers & OnHosts & { readonly groups: readonly StepGroup[] };
+  'groups-missing': OnMembers & { readonly groups: readonly StepGroup[] };
   /** The members allow no group, so they cannot be locked. Any group would do, and `group` is the suggested one. */
-  'no-group': OnMembers & OnHosts & { readonly group: StepGroup };
+  'no-group': OnMembers & { readonly group: StepGroup };
   /** The run needs a lock on the members, which their disks cannot take. */
   'disk-unwritable': OnMembers & { readonly isReadOnly: boolean };
 }

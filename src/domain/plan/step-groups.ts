@@ -10,6 +10,15 @@ export type StepGroup = (typeof STEP_GROUPS)[number];
 /** The groups that amount to root access, or that interrupt instances or hosts, must be allowed explicitly. */
 export const DEFAULT_GROUPS: readonly StepGroup[] = ['service', 'database'];
 
+export const ROOT_GROUPS: readonly StepGroup[] = ['snap', 'packages', 'disaster'];
+
+/** The choices that `init` offers. None has `disaster`, which is meant to be allowed only while it is needed. */
+export const ACCESS_LEVELS: ReadonlyMap<string, readonly StepGroup[]> = new Map([
+  ['watch', []],
+  ['repair', DEFAULT_GROUPS],
+  ['maintain', STEP_GROUPS.filter((group) => group !== 'disaster')],
+]);
+
 /**
  * `any` marks what every run needs, such as locks and backups. It is allowed as soon as one group is. A member
  * with Debian packages requires `packages` wherever this table has `snap`.

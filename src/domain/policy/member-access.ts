@@ -11,9 +11,7 @@ import type { ClusterObservation, MemberFacts, MemberObservation, ProgramFacts }
 import { groupBy } from '../common/group-by.ts';
 import { findClusterPackaging, getPackaging, type HasPackaging, storePackaging } from '../observation/packaging.ts';
 
-export type ClusterAccess = Pick<ClusterConfig, 'name' | 'ssh' | 'members'>;
-
-type Host = Pick<MemberObservation, 'host' | 'port'>;
+export type ClusterAccess = Pick<ClusterConfig, 'name' | 'ssh'>;
 
 export interface MemberStep {
   readonly member: MemberName;
@@ -62,15 +60,11 @@ function toMemberGroup(group: StepGroup | 'any', owner: HasPackaging): StepGroup
 }
 
 export function buildReadOnlyProblem(
-  { name, members }: ClusterAccess,
+  { name }: ClusterAccess,
   steps: readonly MemberStep[],
   owner: HasPackaging,
 ): AccessProblem<'read-only'> {
-  return { of: 'read-only', cluster: name, groups: listNeededGroups(steps, owner), hosts: members.map(toHost) };
-}
-
-function toHost({ host, port }: Host): Host {
-  return { host, port };
+  return { of: 'read-only', cluster: name, groups: listNeededGroups(steps, owner) };
 }
 
 /**
@@ -137,7 +131,7 @@ function findDiskProblems(
 }
 
 function findGroupProblems(
-  { name: cluster, members: configured }: ClusterAccess,
+  { name: cluster }: ClusterAccess,
   members: readonly { readonly member: MemberName; readonly program: ProgramFacts }[],
   steps: readonly MemberStep[],
   owner: HasPackaging,
@@ -153,8 +147,6 @@ function findGroupProblems(
     ({ missing }) => missing.join(),
   );
   const unlockable = memberNames(policies.filter(({ allowed, missing }) => allowed.length + missing.length === 0));
-  const listHosts = (names: readonly MemberName[]): readonly Host[] =>
-    configured.filter(({ name }) => names.includes(name)).map(toHost);
   // Suggest a group that the run needs elsewhere, so that all members can get the same policy.
   const [group = STEP_GROUPS[0]] = listNeededGroups(steps, owner);
   return [
@@ -163,13 +155,10 @@ function findGroupProblems(
         of: 'groups-missing',
         cluster,
         members: memberNames(same),
-        hosts: listHosts(memberNames(same)),
         groups: same[0]?.missing ?? [],
       }),
     ),
-    ...(unlockable.length === 0
-      ? []
-      : [{ of: 'no-group', cluster, members: unlockable, hosts: listHosts(unlockable), group } as const]),
+    ...(unlockable.length === 0 ? [] : [{ of: 'no-group', cluster, members: unlockable, group } as const]),
   ];
 }
 

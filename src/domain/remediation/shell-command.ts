@@ -137,8 +137,9 @@ export type ShellCommand =
   | { readonly of: 'end-daemon'; readonly waitS: number }
   | ({ readonly of: 'new-certificate' } & NewCertificate)
   /** Both run in the directory of clusters.yaml, with the operator's own SSH login to `host`. */
-  | { readonly of: 'update-program'; readonly hosts: readonly HostAddress[] }
-  | { readonly of: 'set-up-member' | 'update-members'; readonly cluster: string; readonly host: HostAddress };
+  | { readonly of: 'update-program' }
+  | { readonly of: 'update-members'; readonly cluster: string }
+  | { readonly of: 'set-up-member'; readonly cluster: string; readonly host: HostAddress };
 
 /** An SSH destination as the configuration has it. */
 export interface HostAddress {

@@ -7,8 +7,7 @@ import type { FailedReach } from '../../domain/observation/observation.ts';
 import { formatMismatches, formatMissingMembersYaml } from '../../advice/shared/inventory-mismatches.ts';
 import { listAll } from '../../text/grammar.ts';
 import { formatSetupCommand, POLICY_PATH } from '../member-access.ts';
-import { PROGRAM_PATH } from '../../text/member-program.ts';
-import { formatAddGroups, formatProgramUpdate } from '../../text/shell-commands.ts';
+import { formatAddGroups, PROGRAM_PATH, UPDATE_PROGRAM_COMMAND } from '../../text/member-program.ts';
 import { formatSshCommand } from '../../text/ssh-command.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
 import { toSingleLine } from '../../domain/common/truncate.ts';
@@ -27,6 +26,11 @@ export interface CheckedMember {
 }
 
 type Advice = Omit<CheckText, 'detail'>;
+
+const SUGGEST_UPDATE: Advice = {
+  next: 'To update lockstep-member on all members, run:',
+  command: UPDATE_PROGRAM_COMMAND,
+};
 
 /** Returns the error exactly as the transport or the member reported it, with advice that depends only on its kind. */
 export function describeConnectionFailure(checked: CheckedMember, reach: FailedReach): CheckText {
@@ -69,7 +73,7 @@ function getConnectionAdvice(checked: CheckedMember, reach: FailedReach): Advice
         ? {
             next: `Lockstep's key can only run lockstep-member on ${member.name}, but ${cluster.name} has ssh.access: shell. Set ssh.access to read-only or restricted in clusters.yaml.`,
           }
-        : suggestSetup(checked, 'To update lockstep-member');
+        : SUGGEST_UPDATE;
     case 'busy':
       return { next: `Lockstep is running a step on ${member.name}. Run doctor again when it has finished.` };
     default:
@@ -101,19 +105,14 @@ export function describeUnknownUser(): CheckText {
   return { detail: 'The probe did not report which user it ran as.', next: 'Run doctor again.' };
 }
 
-export function describeOutdatedProgram({ member }: CheckedMember): CheckText {
-  const port = member.port === 22 ? '' : `-p ${member.port} `;
-  return {
-    detail: 'lockstep-member is outdated. It answers the probe, but refuses every step.',
-    next: 'To update it, run this with your own login in place of ADMIN:',
-    command: formatProgramUpdate(`ssh ${port}ADMIN@${member.host}`),
-  };
+export function describeOutdatedProgram(): CheckText {
+  return { detail: 'lockstep-member is outdated. It answers the probe, but refuses every step.', ...SUGGEST_UPDATE };
 }
 
-export function describeUnreportedProgram(checked: CheckedMember): CheckText {
+export function describeUnreportedProgram(): CheckText {
   return {
     detail: 'lockstep-member did not report its version and its allowed step groups, so no run can start.',
-    ...suggestSetup(checked, 'To reinstall it'),
+    ...SUGGEST_UPDATE,
   };
 }
 
@@ -141,7 +140,7 @@ export function describeNoGroups({ cluster, member }: CheckedMember): CheckText 
   return {
     detail: `${cluster.name} is configured as restricted, but ${member.name} allows no step group, so no run can start.`,
     next: `Allow step groups on ${member.name}, or set ssh.access: read-only. ${POLICY_PATH} is ignored if a user other than root can change it.`,
-    command: formatAddGroups(DEFAULT_GROUPS, [member]),
+    command: formatAddGroups(DEFAULT_GROUPS, cluster.name),
   };
 }
 

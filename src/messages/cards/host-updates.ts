@@ -4,6 +4,7 @@ import { groupBy } from '../../domain/common/group-by.ts';
 import type { HostUpdates, UnknownUpdates, UpdateCount } from '../../domain/diagnosis/host-updates.ts';
 import type { UpdateScope } from '../../domain/observation/host-updates.ts';
 import { joinSentences, listTruncated, quoteOutput } from '../../text/grammar.ts';
+import { UPDATE_PROGRAM_COMMAND } from '../../text/member-program.ts';
 import { formatElapsed } from '../../text/time.ts';
 
 export interface UpdatesLine {
@@ -45,12 +46,12 @@ function formatCounts(counts: readonly HostCount[]): string {
   return groups.length > MAX_COUNTS ? formatGroup(counts) : groups.map(formatGroup).join('; ');
 }
 
-function formatUnknown(cluster: string, unknown: UnknownUpdates, now: number): string {
+function formatUnknown(unknown: UnknownUpdates, now: number): string {
   switch (unknown.reason) {
     case 'unreachable':
       return 'the probe got no answer.';
     case 'program-outdated':
-      return `lockstep-member is outdated. Run "lockstep member-setup ${cluster}".`;
+      return `lockstep-member is outdated. Run "${UPDATE_PROGRAM_COMMAND}".`;
     case 'no-apt':
       return 'Lockstep reads them only from apt.';
     case 'not-read':
@@ -103,7 +104,7 @@ export function listUpdatesLines(
   const known = hosts.filter(({ pending }) => pending.kind === 'known');
   const none = `No pending updates${known.length === hosts.length ? '' : ` on ${formatMembers(known)}`}.`;
   const unknownLines = groupBy(listUnknown(hosts), ({ unknown }) => unknown.reason).flatMap((group) => {
-    const reason = group[0] && formatUnknown(cluster, group[0].unknown, now);
+    const reason = group[0] && formatUnknown(group[0].unknown, now);
     return reason === undefined ? [] : [{ text: `Pending updates are unknown on ${formatMembers(group)}: ${reason}` }];
   });
   return [...(counted.length === 0 && known.length > 0 ? [{ text: none }] : counted), ...unknownLines];

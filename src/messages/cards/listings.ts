@@ -1,5 +1,5 @@
 /** Text of `members`, `instances`, `warnings`, `operations` and `logs`. */
-import { formatProgramUpdate } from '../../text/shell-commands.ts';
+import { UPDATE_PROGRAM_COMMAND } from '../../text/member-program.ts';
 import { assertNever } from '../../domain/common/assert-never.ts';
 import { lxdCommand, richText, type RichText } from '../../domain/common/rich-text.ts';
 import type { ListedMember } from '../../domain/listings/members.ts';
@@ -49,7 +49,7 @@ export function formatReadFailure(
     case 'program-outdated':
       return {
         text: `${cannot}: its lockstep-member is too old for this command.`,
-        next: richText`Update it on each member: ${formatProgramUpdate()}`,
+        next: richText`Update it: ${UPDATE_PROGRAM_COMMAND}`,
       };
     default:
       return assertNever(failure);

@@ -25,23 +25,39 @@ const LISTING_HELP = `${MEMBER_ALONE} The exit code is 1 if the list cannot be r
 export const MANUAL = {
   init: {
     usage:
-      'USER@MEMBER [--name NAME] [--access read-only|restricted] [--allow GROUPS] [--user NAME] [--from ADDRESSES] [--jump HOSTS] [--ssh-config FILE] [--yes] [--accept-new-host-keys] [--dry-run] [--config FILE]',
-    brief: 'Connect a cluster, using your own SSH login to one member.',
-    more: 'It finds the other members, sets them up, writes clusters.yaml, and runs "doctor" and "status". It never overwrites a file, and running it again completes or updates the setup. The member can also be HOST:PORT or an alias from ~/.ssh/config. The exit code is 1 if a member is not set up or a check fails.',
+      '[USER@MEMBER] [--name NAME] [--channel ID] [--person PERSON] [--allow GROUPS] [--add-groups GROUPS] [--access read-only|restricted] [--user NAME] [--from ADDRESSES] [--login USER] [--jump HOSTS] [--ssh-config FILE] [--yes] [--accept-new-host-keys] [--dry-run] [--config FILE]',
+    brief: 'Connect a cluster or change its setup, using your own SSH login.',
+    more: 'It finds the other members, and asks for the channel, the people and the access. After showing its plan, it sets up the members, writes clusters.yaml, and runs "doctor" and "status". Run it again to change the setup, or to add a cluster. The member can also be HOST:PORT or an alias from ~/.ssh/config, and a configured cluster needs none. The exit code is 1 if a member is not set up or a check fails.',
     options: {
       '--name': 'The name of the cluster in Lockstep. Default: lxd.',
-      '--access': 'The access mode. Default: read-only.',
+      '--channel': 'The Slack or Discord channel for alerts. Repeat it to set one on each platform.',
+      '--person':
+        'Make this person an operator and an approver, as in ada=U01ADA,console:ada. It also takes a name from "people", or a group. Repeat it for each person.',
+      '--access':
+        'The access mode. restricted keeps the groups of the members, and otherwise allows repairs. Default: read-only.',
       '--allow':
-        'The step groups that restricted access allows, separated by commas, or "all". Default: those of the existing members, or else service and database.',
+        'What Lockstep may do: watch, repair, maintain, all, or step groups separated by commas. maintain and all equal root access.',
+      '--add-groups': 'Allow these step groups in addition to those that each member allows.',
       '--user': "Lockstep's account on the members. Default: lockstep-member.",
       '--from': 'The addresses or networks from which the key may log in, separated by commas.',
-      '--jump': 'Jump hosts, as for ssh -J.',
-      '--ssh-config': 'Read this file instead of ~/.ssh/config.',
-      '--yes': 'Do not ask before setting up the members. This does not trust unknown host keys.',
-      '--accept-new-host-keys': 'Trust host keys that are not in your known_hosts, without verification.',
+      '--yes': 'Ask no questions. This does not trust unknown host keys.',
       '--dry-run': 'Find the members and show the plan and the configuration, but change nothing.',
-      '--config': 'The file to write. Default: LOCKSTEP_CONFIG, then ./clusters.yaml.',
     },
+  },
+  'service-setup': {
+    usage: '[--no-start] [--config FILE] [--data DIR]',
+    brief: 'Print the script that installs the service on this host.',
+    more: 'Run it as yourself, and pipe it into "sudo sh". The script creates the user and the systemd unit, copies your configuration, keys and tokens to /etc/lockstep, moves your history to /var/lib/lockstep, and starts the service. It contains no secrets, and replaces nothing that the service already has.',
+    options: {
+      '--no-start': 'Neither enable nor start the service, as a cluster manager requires.',
+      '--config': 'The configuration to install. Default: LOCKSTEP_CONFIG, then ./clusters.yaml.',
+      '--data': 'The history to move. Default: LOCKSTEP_DATA, then ~/.local/state/lockstep.',
+    },
+  },
+  'update-program': {
+    usage: '[CLUSTER] [--login USER] [--jump HOSTS] [--ssh-config FILE] [--accept-new-host-keys] [--config FILE]',
+    brief: 'Update the program on all members, using your own SSH login.',
+    more: 'Run it after each update of Lockstep, without sudo. It changes neither keys nor step groups. The exit code is 1 if a member could not be updated.',
   },
   status: {
     usage: `[CLUSTER] [MEMBER] [--since DURATION] ${QUERY_OPTIONS}`,
@@ -166,18 +182,17 @@ export const MANUAL = {
   },
   'member-setup': {
     usage:
-      '[CLUSTER] [--access read-only|restricted] [--allow GROUPS] [--user NAME] [--from ADDRESSES] [--public-key FILE] [--program-only] [--add-groups GROUPS] [--remove] [--config FILE]',
+      '[CLUSTER] [--access read-only|restricted] [--allow GROUPS] [--user NAME] [--from ADDRESSES] [--public-key FILE] [--program-only] [--remove] [--config FILE]',
     brief: 'Print the script that sets up access on a member.',
     more: "Run the script as root on each member. It installs or updates Lockstep's user, key, sudo rule and program.",
     options: {
       '--access': "The access mode. Default: the cluster's ssh.access.",
       '--allow':
-        'The step groups that restricted access allows, separated by commas, or "all". Default: service and database. A member keeps its current groups unless --allow or --access is given.',
+        'What Lockstep may do: watch, repair, maintain, all, or step groups separated by commas. A member keeps its current groups unless --allow or --access is given.',
       '--user': "Lockstep's account on the member. Default: the cluster's ssh.user.",
       '--from': 'The addresses or networks from which the key may log in, separated by commas, or "any".',
       '--public-key': 'Authorize exactly the keys in this file and revoke all others. Default: add the configured key.',
       '--program-only': 'Print the script that only updates the program. It needs no configuration and changes no key.',
-      '--add-groups': 'Print the script that only allows these step groups too. It needs no configuration.',
       '--remove': "Print the script that removes Lockstep's access.",
     },
   },
@@ -254,6 +269,10 @@ export const OPTIONS: Readonly<Record<string, string>> = {
     "Cluster configuration. Default: LOCKSTEP_CONFIG, then that of this host's service, then ./clusters.yaml.",
   '--data': "Data directory. Default: LOCKSTEP_DATA, then that of this host's service, then ~/.local/state/lockstep.",
   '--json': 'Print the result as one JSON document.',
+  '--login': 'Your own user on the members. Default: that of ~/.ssh/config, or else a terminal asks for it.',
+  '--jump': 'Jump hosts, as for ssh -J.',
+  '--ssh-config': 'Read this file instead of ~/.ssh/config.',
+  '--accept-new-host-keys': 'Trust host keys that are not in your known_hosts, without verification.',
   '--scenario': 'State of the simulated cluster.',
   '--fresh': 'Reset the simulated cluster instead of continuing from its saved state.',
 };
@@ -276,8 +295,9 @@ export const GETTING_STARTED = {
   title: 'Where to start',
   steps: [
     'Watch Lockstep repair a simulated cluster: "lockstep demo".',
-    'Get an alert in your own Slack or Discord channel: follow the trial in docs/setup.md.',
-    'Connect your cluster, read-only at first: "lockstep init USER@MEMBER".',
+    'Create a Slack or Discord bot, as docs/setup.md describes.',
+    'Connect your cluster, read-only by default: "lockstep init USER@MEMBER".',
+    'Install the service: "lockstep service-setup | sudo sh".',
   ],
 } as const;
 

@@ -1,5 +1,5 @@
 /** Formats the result of a step as one line. */
-import { formatProgramUpdate } from '../../text/shell-commands.ts';
+import { UPDATE_PROGRAM_COMMAND } from '../../text/member-program.ts';
 import { toDisplayName } from '../../domain/common/person.ts';
 import type { Rejection, StepNote } from '../../domain/timeline/run-details.ts';
 import { formatAddReportedGroup, formatSetupCommand } from '../member-access.ts';
@@ -95,7 +95,7 @@ export function formatRejection(rejection: Rejection): string {
   }
 }
 
-const UPDATE_HINT = `Update it with "${formatProgramUpdate()}"`;
+const UPDATE_HINT = `Update it with "${UPDATE_PROGRAM_COMMAND}"`;
 
 const HOST_KEY_MESSAGES: Readonly<Record<string, string>> = {
   changed: 'the host key has changed',

@@ -211,7 +211,7 @@ test('distinguishes an unresponsive service from one that is not running', async
 test('reports both versions when the service runs a different Lockstep version', async () => {
   await listen((socket) => socket.write('{"kind":"hello","lockstep":"1.2.2","pid":1,"proof":"m1"}\n'));
   const result = await tryConnect();
-  expect(JSON.stringify(result)).toMatch(/runs Lockstep 1\.2\.2.*this console is 1\.2\.3/);
+  expect(JSON.stringify(result)).toMatch(/runs Lockstep 1\.2\.2.*this command is 1\.2\.3/);
 });
 
 test('reports an error when a program other than Lockstep listens on the socket', async () => {

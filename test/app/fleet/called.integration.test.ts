@@ -1,6 +1,7 @@
 /** With default settings, an outage and a paused run each call somebody. */
 import { describe, expect, test } from 'vitest';
-import { renderClustersYaml } from '../../../src/cli/init/render-config.ts';
+import { addCluster } from '../../../src/cli/init/config-edits.ts';
+import { createYaml } from '../../../src/config/yaml-edit.ts';
 import type { ClusterConfig } from '../../../src/domain/observation/cluster-config.ts';
 import { POWER_KEY } from '../../../src/simulator/model/evacuation.ts';
 import type { Instance } from '../../../src/simulator/model/types.ts';
@@ -12,7 +13,7 @@ import { listCalls, ON_CALL, saying, startTeam } from './team.ts';
 const ADA = 'slack:U1';
 const CLEO = 'slack:U01CLEO';
 
-const INIT_FILE = renderClustersYaml({
+const INIT_ENTRY = addCluster({
   name: 'prod',
   members: ['m1', 'm2', 'm3'].map((name) => ({
     name,
@@ -25,6 +26,7 @@ const INIT_FILE = renderClustersYaml({
   knownHosts: '/home/op/.ssh/known_hosts',
   sshConfig: null,
 });
+const INIT_FILE = createYaml('init', [INIT_ENTRY]).text;
 const MINIMAL_FILE = `${goodYaml().split('\n').slice(0, 9).join('\n')}\n`;
 
 /** Returns the settings of the file plus a channel and roles. The team's own IDs are shorter than Slack's. */

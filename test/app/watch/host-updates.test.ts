@@ -129,7 +129,7 @@ describe('status', () => {
     [
       'program-outdated',
       { facts: { aptStamp: undefined, program: { ...PROGRAM, isCurrent: false } } },
-      'member-setup prod',
+      'lockstep update-program',
     ],
     ['not-read', { facts: { overload: 'load 40' } }, 'not been read'],
     ['not-read', { facts: { unfinishedPackages: { packages: [], isBusy: true } } }, 'not been read'],

@@ -27,11 +27,12 @@ describe('the help text', () => {
     expect(text.match(/^ {2}[a-z]/gm)).toHaveLength(ALL_COMMANDS.length);
   });
 
-  test('ends with where to start: the demo, the trial and then init', () => {
-    expect(formatCliOverview(200).trimEnd().split('\n').slice(-3)).toEqual([
+  test('ends with where to start: the demo, the bot, init and the service', () => {
+    expect(formatCliOverview(200).trimEnd().split('\n').slice(-4)).toEqual([
       expect.stringMatching(/^ {2}1\. .*"lockstep demo"/),
-      expect.stringMatching(/^ {2}2\. .*trial in docs\/setup\.md/),
+      expect.stringMatching(/^ {2}2\. .*bot, as docs\/setup\.md/),
       expect.stringMatching(/^ {2}3\. .*"lockstep init /),
+      expect.stringMatching(/^ {2}4\. .*"lockstep service-setup /),
     ]);
   });
 

@@ -1,18 +1,13 @@
 /** The parts of `lockstep init` that need no member. The lab tests it from start to end. */
 import { execFileSync, spawnSync } from 'node:child_process';
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { parse } from 'yaml';
 import { openAdminSsh } from '../../../src/cli/init/admin-ssh.ts';
 import { appendLines, createFile } from '../../../src/cli/init/local-files.ts';
 import { listHostNames, listMembers } from '../../../src/cli/init/member-list.ts';
 import { parseInitOptions } from '../../../src/cli/init/options.ts';
-import { type ConfigContent, renderClustersYaml } from '../../../src/cli/init/render-config.ts';
 import { listCandidateRoutes, type MemberHosts, resolveRoute } from '../../../src/cli/init/routes.ts';
-import { MEMBER_NAME_PATTERN } from '../../../src/domain/common/ids.ts';
-import { requireConfig } from '../../config/support.ts';
 import { CLI } from '../../support/runner/build.ts';
 import { makeTemporaryDirectory, type TemporaryDirectory } from '../../support/system/temporary-directory.ts';
 
@@ -36,7 +31,6 @@ describe('the member argument', () => {
   });
 
   test.each([
-    [[]],
     [['m1', 'm2']],
     [['--', '-oProxyCommand=id']],
     [['ada@$(id)']],
@@ -47,6 +41,8 @@ describe('the member argument', () => {
     [['m1', '--jump', 'a;id@bastion']],
     [['m1', '--name', '../prod']],
     [['m1', '--access', 'shell']],
+    [['m1', '--login', 'a b']],
+    [['m1', '--add-groups', 'snap', '--allow', 'repair']],
   ])('refuses %j', (args) => {
     expect(parseInitOptions(args).ok).toBe(false);
   });
@@ -124,46 +120,6 @@ describe('the routes to another member', () => {
   });
 });
 
-describe('clusters.yaml', () => {
-  function render(name: string, hostName = 'fd00::1'): string {
-    const destination = { user: null, host: 'alias', port: null, jumps: [] };
-    const content: ConfigContent = {
-      name: '2024',
-      members: [{ name, route: { destination, hostName, port: 2222, proxy: null, hasKeyAlias: false } }],
-      client: 'node-ssh',
-      access: 'restricted',
-      user: 'lockstep-member',
-      key: '~/.ssh/lockstep',
-      knownHosts: '~/.ssh/known_hosts',
-      sshConfig: null,
-    };
-    return renderClustersYaml(content);
-  }
-
-  test('is valid as written and with its examples uncommented', () => {
-    const yaml = render('m1');
-    expect(requireConfig({ yaml }).clusters).toMatchObject([
-      { name: '2024', members: [{ name: 'm1', host: 'fd00::1', port: 2222 }], roles: { operators: [] } },
-    ]);
-    expect(requireConfig({ yaml: yaml.replaceAll(/# (?=watch:|roles:| {2})/g, '') }).clusters).toMatchObject([
-      { watchEveryMs: 60_000, roles: { operators: ['console:alice'], approvers: ['console:bob'] } },
-    ]);
-  });
-
-  test('keeps any member name as text', () => {
-    const tricky = fc.constantFrom('null', 'No', '1e3', '0x1f', '*a', 'a}, {name: b', 'a #b', '"', '\\', '!!js/x', '~');
-    const names = fc.oneof(tricky, fc.string({ unit: 'binary', minLength: 1 }), fc.string({ minLength: 1 }));
-    fc.assert(
-      fc.property(
-        names.filter((name) => MEMBER_NAME_PATTERN.test(name)),
-        (name) => {
-          expect(parse(render(name)).clusters['2024'].members).toEqual([{ name, host: 'fd00::1', port: 2222 }]);
-        },
-      ),
-    );
-  });
-});
-
 test('an existing file is never replaced, and known_hosts is only appended to', () => {
   writeFileSync(at('file'), 'first');
   expect(createFile(at('file'), 'second', 0o600).ok).toBe(false);
@@ -172,7 +128,7 @@ test('an existing file is never replaced, and known_hosts is only appended to', 
   expect(readdirSync(directory.path)).toEqual(['file']);
 });
 
-describe('refusals before any connection', () => {
+describe('before any connection', () => {
   function run(args: string, path = process.env['PATH']) {
     writeFileSync(
       at('ssh_config'),
@@ -194,6 +150,27 @@ describe('refusals before any connection', () => {
     });
   });
 
+  test.each([
+    ['--yes', 'requires one member'],
+    ['ada@m1 --yes --channel #ops', 'not the name of the channel'],
+    ['ada@m1 --yes --person ada', 'has no user ID'],
+  ])('%s is incomplete', (args, cause) => {
+    expect(run(args)).toMatchObject({ status: 2, stderr: expect.stringContaining(cause) });
+  });
+
+  test('a wrong token', () => {
+    writeFileSync(at('.env'), 'SLACK_BOT_TOKEN=xapp-1\nSLACK_APP_TOKEN=xoxb-1\n', { mode: 0o600 });
+    expect(run('ada@m1 --yes')).toMatchObject({ status: 2, stdout: '', stderr: expect.stringContaining('swapped') });
+  });
+
+  test('a new channel needs none, and the file keeps its line endings and its mode', () => {
+    const yaml = 'clusters:\r\n  prod: # rack A\r\n    members: [m1]\r\n    ssh: {client: openssh}\r\n';
+    writeFileSync(at('clusters.yaml'), yaml, { mode: 0o600 });
+    expect(run('--channel C01OPS --yes').status).toBe(0);
+    expect(readFileSync(at('clusters.yaml'), 'utf8')).toBe(`${yaml}    channels: {slack: C01OPS}\r\n`);
+    expect(statSync(at('clusters.yaml')).mode & 0o777).toBe(0o600);
+  });
+
   test('ssh is not installed', () => {
     expect(run('ada@m1 --yes', '/nonexistent')).toMatchObject({ status: 2, stderr: expect.stringContaining('ENOENT') });
   });
@@ -202,12 +179,15 @@ describe('refusals before any connection', () => {
     expect(run('loop --yes')).toMatchObject({ status: 2, stderr: expect.stringContaining('more than 10 jump hosts') });
   });
 
-  test.each(['ada@other', 'ada@other --name prod', 'ada@m1:2222', 'ada@m1 --name staging'])(
+  test.each(['ada@other', 'ada@other --name prod', 'ada@m1:2222'])(
     '%s is not in the existing configuration',
     (args) => {
       const yaml = 'clusters: {prod: {members: [m1], ssh: {client: openssh, access: read-only, user: a}}}';
       writeFileSync(at('clusters.yaml'), yaml, { mode: 0o600 });
-      expect(run(`${args} --yes`)).toMatchObject({ status: 2, stderr: expect.stringContaining('--config NAME.yaml') });
+      expect(run(`${args} --yes`)).toMatchObject({
+        status: 2,
+        stderr: expect.stringContaining('a new name with --name'),
+      });
       expect(readFileSync(at('clusters.yaml'), 'utf8')).toBe(yaml);
     },
   );

@@ -8,6 +8,7 @@ import { chooseMemberPolicies } from '../../../src/cli/init/member-policies.ts';
 import type { RootShell } from '../../../src/cli/init/root-shell.ts';
 import type { AccessOptions, InstalledAccess } from '../../../src/cli/member-setup/settings.ts';
 import { ok } from '../../../src/domain/common/result.ts';
+import type { StepGroup } from '../../../src/domain/plan/step-groups.ts';
 import { buildInstalledProgram, PROGRAM_PATH } from '../../../src/lxd/program.ts';
 import { type IsolatedSystem, startIsolatedSystem } from '../../support/installation/own-system.ts';
 
@@ -31,7 +32,14 @@ function createShell(groups: string | null): RootShell {
   };
 }
 
-test.each<[readonly (string | null)[], Partial<AccessOptions>, InstalledAccess, readonly string[]]>([
+test.each<
+  [
+    readonly (string | null)[],
+    Partial<AccessOptions> & { added?: readonly StepGroup[] },
+    InstalledAccess,
+    readonly string[],
+  ]
+>([
   [[null, null], { access: 'restricted' }, 'restricted', ['service database', 'service database']],
   [['', null], { access: 'restricted' }, 'restricted', ['service database', 'service database']],
   [['database', null], {}, 'restricted', ['kept', 'database']],
@@ -41,10 +49,12 @@ test.each<[readonly (string | null)[], Partial<AccessOptions>, InstalledAccess, 
   [['snap', '', null], { access: 'restricted' }, 'restricted', ['kept', 'snap', 'snap']],
   [['snap', null], { access: 'restricted', groups: ['reboot'] }, 'restricted', ['reboot', 'reboot']],
   [['snap', null], { access: 'read-only' }, 'read-only', ['', '']],
+  [['snap', 'snap reboot'], { access: 'restricted', added: ['reboot'] }, 'restricted', ['snap reboot', 'kept']],
+  [['', null], { access: 'restricted', added: ['database'] }, 'restricted', ['database', 'database']],
 ])('members that allow %j, with the options %j and %s access, get %j', async (current, given, access, expected) => {
   const members = current.map((groups, index) => ({ name: `m${index}`, shell: ok(createShell(groups)) }));
   const options = { access: null, groups: null, user: null, from: null, ...given };
-  const policies = await chooseMemberPolicies(members, options, access);
+  const policies = await chooseMemberPolicies(members, { options, access, addedGroups: given.added ?? [] });
   const outcomes = policies.map(({ groups, policy }, index) =>
     policy === 'keep' && current[index] !== null ? 'kept' : groups.join(' '),
   );

@@ -73,13 +73,6 @@ test.each([
   expect((await run(line)).settings).toEqual({ ACTION: 'remove', ACCOUNT: user });
 });
 
-test.each(['--add-groups snap,reboot', '--add-groups=reboot,snap'])(
-  'member-setup %s needs no configuration',
-  async (line) => {
-    expect((await run(line)).settings).toEqual({ ACTION: 'extend', ACCOUNT: '', ALLOW: 'snap reboot' });
-  },
-);
-
 test('names the settings that a migrating cluster needs, and is otherwise silent', async () => {
   expect((await run('old --allow all')).stderr).toMatch(/ssh\.access: restricted.*ssh\.user: lockstep-member/);
   expect((await run('prod')).stderr).toBe('');
@@ -103,8 +96,7 @@ test.each([
   ['prod --access read-only --allow snap', '--allow'],
   ['prod --allow snap,', 'service,instances,database,snap'],
   ['prod --remove --allow snap', '--remove'],
-  ['prod --add-groups snap', 'takes no other argument'],
-  ['--add-groups snaps', 'Unknown step group'],
+  ['prod --allow watch --access restricted', 'cannot be combined'],
   ['prod --user root', '--user lockstep-member'],
   ["prod --user a';id;'", '--user lockstep-member'],
   ['prod --user a.b', '--user lockstep-member'],

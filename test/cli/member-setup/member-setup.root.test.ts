@@ -139,28 +139,6 @@ test('an update repairs the files and keeps the policy, unless an option replace
   expect(listWarnings(setUp('restricted'))).toEqual(['policy-kept']);
 });
 
-describe('--add-groups', () => {
-  const addGroups = (groups: string): ReturnType<IsolatedSystem['exec']> =>
-    system.exec(`${process.execPath} ${CLI} member-setup --add-groups ${groups} | sh`);
-
-  test('keeps the groups and comments of a file that was edited by hand', () => {
-    setUp('restricted');
-    runShell(`printf '# ticket 7\\nallow reboot' > ${POLICY_FILE}`);
-    expect(addGroups('snap,reboot').said).toMatch(/access: restricted \(snap, reboot\)\nchanged\n$/);
-    expect(runShell(`cat ${POLICY_FILE}`)).toBe('# ticket 7\nallow reboot\nallow snap\n');
-    expect(addGroups('snap').said).toMatch(/\nunchanged\n$/);
-  });
-
-  test('changes nothing on a host that is not set up, or in a file that others can change', () => {
-    expect(addGroups('snap').code).toBe(1);
-    runShell('test ! -e /etc/lockstep');
-    setUp('read-only');
-    runShell(`chmod 666 ${POLICY_FILE}; echo allow disaster >> ${POLICY_FILE}`);
-    expect(addGroups('snap').code).toBe(1);
-    expect(runShell(`stat -c %a ${POLICY_FILE}`)).toBe('666\n');
-  });
-});
-
 test("keeps another installation's key, and revokes it only with --public-key", () => {
   setUp('read-only', '--public-key', 'second.pub');
   setUp('read-only');

@@ -3,7 +3,7 @@
  * installed in a copy of this machine with the real systemd, and a simulated cluster is named prod. No chat platform is
  * reachable, so the service logs that and keeps running.
  *
- * @covers deploy/debian deploy/*.service src/cli/service/start-command.ts
+ * @covers deploy/debian deploy/lockstep.* src/cli/service-setup src/cli/service/start-command.ts
  */
 import { spawnSync } from 'node:child_process';
 import { copyFileSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -13,9 +13,7 @@ import { requirePage, ROOT } from '../docs/pages.ts';
 import { startIsolatedSystem, type IsolatedSystem } from '../../support/installation/own-system.ts';
 
 const PAGE_NAMES = ['deployment.md', 'setup.md', 'members.md'];
-const [installCommands, copyCommands, tokenCommands, startCommands, checkCommands] = PAGE_NAMES.flatMap(
-  (page) => requirePage(page).blocks,
-)
+const [installCommands, setUpService, checkCommands] = PAGE_NAMES.flatMap((page) => requirePage(page).blocks)
   .filter(({ marks }) => marks.includes('for=installed'))
   .map(({ text }) => text);
 const packages = () => readdirSync(ROOT).filter((name) => name.endsWith('.deb'));
@@ -69,17 +67,16 @@ test('checks a cluster from the command line', async () => {
       .replace(/key: ".*"/, 'key: prod.key')
       .replace(/knownHosts: ".*"/, 'knownHosts: prod.known_hosts'),
   );
-  expect(runShell(checkCommands, 'yes\n')).toContain('✓');
+  // `doctor` fails if an alert has no outlet.
+  expect(runShell(`export LOCKSTEP_METRICS_PORT=9464\n${checkCommands}`, 'yes\n')).toContain('✓');
 });
 
 test('the service starts, probes the cluster and exposes metrics', async () => {
-  runShell(copyCommands);
   const secret = `${'a'.repeat(26)}.bbbbbb.${'c'.repeat(38)}`;
-  write('/usr/local/bin/nano', `#!/bin/sh\necho ${secret} > "$1"\n`);
-  runShell(`chmod +x /usr/local/bin/nano; ${tokenCommands}`);
-  write('/etc/lockstep/env', 'LOCKSTEP_METRICS_PORT=9464\n');
-  const { code, said: status } = system.exec(startCommands);
-  expect(code, `${status}${system.exec('journalctl -u lockstep').said}`).toBe(0);
+  runShell(`umask 077; printf 'DISCORD_BOT_TOKEN=${secret}\\nLOCKSTEP_METRICS_PORT=9464\\n' > .env`);
+  expect(runShell(setUpService)).toMatch(/\nchanged\n$/);
+  runShell('test ! -e /usr/local/lib/systemd/system/lockstep.service');
+  const status = runShell('systemctl status lockstep');
   expect(status).toContain('Active: active (running)');
   expect(status).toContain('Status: "No active runs."');
   const metrics = () => system.exec('curl -sS http://127.0.0.1:9464/metrics').said;
@@ -88,7 +85,10 @@ test('the service starts, probes the cluster and exposes metrics', async () => {
   expect(runShell('systemctl reload lockstep && journalctl -u lockstep')).toContain('reloaded. Clusters: prod.');
 });
 
-test('updating the package restarts a running service', () => {
+test('updating the package restarts a running service, and leaves a stopped one stopped', () => {
+  runShell('systemctl stop lockstep; apt-get install -y --reinstall ./lockstep_*.deb');
+  expect(system.exec('systemctl is-active lockstep').said).toBe('inactive\n');
+  runShell('systemctl start lockstep');
   const process = () => runShell('systemctl show --property MainPID --value lockstep');
   const before = process();
   runShell('apt-get install -y --reinstall ./lockstep_*.deb');
@@ -114,7 +114,8 @@ mount -o remount,ro,bind /pod/config`;
 
 test('an unprivileged user can run Lockstep with the volumes that Kubernetes mounts into a pod', () => {
   runShell(SECRET);
-  const environment = 'HOME=/ LOCKSTEP_CONFIG=/pod/config/clusters.yaml LOCKSTEP_DATA=/pod/data';
+  const environment =
+    'HOME=/ LOCKSTEP_CONFIG=/pod/config/clusters.yaml LOCKSTEP_DATA=/pod/data LOCKSTEP_METRICS_PORT=9464';
   const user = 'setpriv --reuid 10001 --regid 10001 --clear-groups --no-new-privs';
   expect(runShell(`cd /; ${user} env ${environment} lockstep doctor`)).toContain('✓  database');
 });

@@ -9,8 +9,8 @@ import { expect, test } from 'vitest';
 import { parseAllDocuments } from 'yaml';
 import { z } from 'zod';
 import { parseInitOptions } from '../../../src/cli/init/options.ts';
-import { chooseTarget } from '../../../src/cli/init/target.ts';
-import { renderConfigFiles } from '../../../src/cli/init/write-config.ts';
+import { planConfig } from '../../../src/cli/init/plan.ts';
+import { buildTarget } from '../../../src/cli/init/target.ts';
 import { VARIABLES } from '../../../src/config/variables.ts';
 import { PRIVATE_KEY, requireConfig } from '../../config/support.ts';
 import { requirePage } from '../docs/pages.ts';
@@ -68,22 +68,25 @@ test('a rollout does not wait for a broken pod to become ready', () => {
 const findBlock = (page, mark) => requirePage(page).blocks.find(({ marks }) => marks.includes(mark)).text;
 
 /** Maps the name of each file that the manual's `lockstep init` writes for the service to its content. */
-async function renderInitFiles() {
-  const options = parseInitOptions(findBlock('setup.md', 'for=init').split(' ').slice(2)).value;
+function renderInitFiles() {
+  const options = parseInitOptions(findBlock('setup.md', 'for=init').trim().split(' ').slice(2)).value;
   const route = { destination: options.seed, hostName: 'm1', port: 22, proxy: null, hasKeyAlias: false };
-  const configPath = join(tmpdir(), 'clusters.yaml');
-  const target = (await chooseTarget(null, options, route, { configPath, clusters: null })).value;
+  const file = { path: join(tmpdir(), 'clusters.yaml'), serviceOwner: null, existing: null };
+  const target = buildTarget(file, options, null).value;
+  const team = { channels: [], members: [] };
+  const members = [{ name: 'm1', route }];
+  const plan = { file, target, members, team, access: target.access, client: 'node-ssh', adminSshConfig: null };
   const files = [
     { path: target.keyPath, text: PRIVATE_KEY },
     { path: target.knownHostsPath, text: '' },
-    ...renderConfigFiles(target, [{ name: 'm1', route }], 'node-ssh', null),
+    { path: file.path, text: planConfig(plan, ['m1']).value.text },
   ];
   return Object.fromEntries(files.map(({ path, text }) => [basename(path), text]));
 }
 
-test("the manual's Secret has the files of lockstep init, and the pod can load them", async () => {
+test("the manual's Secret has the files of lockstep init, and the pod can load them", () => {
   const token = `${'a'.repeat(24)}.test.${'b'.repeat(24)}`;
-  const available = { ...(await renderInitFiles()), DISCORD_BOT_TOKEN: token };
+  const available = { ...renderInitFiles(), DISCORD_BOT_TOKEN: token };
   const recipe = findBlock('deployment.md', 'for=kubernetes');
   const names = [...recipe.matchAll(/--from-file=(\S+)/g)].map(([, name]) => name);
   expect(new Set(names)).toEqual(new Set(Object.keys(available)));

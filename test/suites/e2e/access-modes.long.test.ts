@@ -46,7 +46,7 @@ describe.skipIf(process.platform !== 'linux')('a cluster that is down after a do
     const lines = await cluster.type('bob', 'approve');
     const card = lines.findLast(({ data }) => data?.kind === 'run');
     expect(card.data).toMatchObject({ state: 'paused' });
-    expect(JSON.stringify(card.message)).toContain('lockstep member-setup --add-groups database |');
+    expect(JSON.stringify(card.message)).toContain('lockstep init --name rehearsal --add-groups database');
     expect(cluster.readJournal('m2').filter((line) => line.includes('-patch '))).toEqual([
       expect.stringMatching(/^denied: write-patch .* approver=console:bob$/),
     ]);

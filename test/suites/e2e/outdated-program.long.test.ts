@@ -9,7 +9,7 @@ import { PROGRAM_PATH } from '../../../src/lxd/program.ts';
 import { only } from '../../app/world.ts';
 import { findLastData, openSimulatedConsole } from '../../support/e2e/simulated-console.ts';
 
-const UPDATE_COMMAND = 'lockstep member-setup --program-only | ssh ';
+const UPDATE_COMMAND = 'lockstep update-program';
 
 /** Returns a function that puts the current program back. */
 function outdateProgram(cluster, member: string): () => void {

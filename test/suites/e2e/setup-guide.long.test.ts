@@ -8,11 +8,11 @@
  */
 import { execFile, execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterEach, expect, test } from 'vitest';
-import { requirePage, ROOT } from '../docs/pages.ts';
+import { requirePage } from '../docs/pages.ts';
 import { CLI } from '../../support/runner/build.ts';
 import { createChatCertificate } from '../../support/chat/certificate.ts';
 import { startDiscordServer } from '../../support/discord/server.ts';
@@ -25,7 +25,7 @@ const SETUP = requirePage('setup.md');
 const findBlocks = (mark: string): readonly string[] =>
   SETUP.blocks.filter(({ marks }) => marks.includes(`for=${mark}`)).map(({ text }) => text.trim());
 const [createEnvFile, startCluster, startBot] = findBlocks('trial');
-const TRIAL = SETUP.text.slice(SETUP.text.indexOf('## Try it'), SETUP.text.indexOf('## Connect a cluster'));
+const TRIAL = SETUP.text.slice(SETUP.text.indexOf('## Try it'));
 const [ALERT, RESOLVED] = [...TRIAL.matchAll(/\*\*(rehearsal: .+?)\*\*/g)].map(([, headline]) => headline);
 const BUTTONS = [...TRIAL.matchAll(/Press \*\*(.+?)\*\*/g)].map(([, label]) => label);
 const CONFIG = /Open `(.+?)`/.exec(TRIAL)[1];
@@ -77,21 +77,23 @@ test.each(CASES)('the trial leads from an alert to its report in %s, with %s', a
   const folder = makeTemporaryDirectory();
   cleanup.push(async () => folder.remove());
   const home = folder.path;
-  const edit = (name, change) => writeFileSync(join(home, name), change(readFileSync(join(home, name), 'utf8')));
-  copyFileSync(join(ROOT, '.env.example'), join(home, '.env.example'));
-  writeFileSync(join(home, 'lockstep'), `#!/bin/sh\nexec '${process.execPath}' '${CLI}' "$@"\n`, { mode: 0o755 });
+  const [work, bin] = [join(home, 'lockstep'), join(home, 'bin')];
+  const edit = (name, change) => writeFileSync(join(work, name), change(readFileSync(join(work, name), 'utf8')));
+  mkdirSync(bin);
+  writeFileSync(join(bin, 'lockstep'), `#!/bin/sh\nexec '${process.execPath}' '${CLI}' "$@"\n`, { mode: 0o755 });
   const certificate = createChatCertificate(home);
   const { server, user, channel, wrongChannel, variables } = await PLATFORMS[platform](certificate.tls);
   cleanup.push(() => server.close());
   server.allowMentions(`<@${user}>`);
   const port = Number(new URL(server.apiUrl).port);
   const proxy = await startProxy(cleanup, { ports: { 'slack.com': port, 'discord.com': port } });
-  const env = { PATH: `${home}:${process.env['PATH']}`, HOME: home, HTTPS_PROXY: proxy.url };
-  const options = { cwd: home, env: { ...env, NODE_EXTRA_CA_CERTS: certificate.path } };
+  const env = { PATH: `${bin}:${process.env['PATH']}`, HOME: home, HTTPS_PROXY: proxy.url };
+  const options = { cwd: work, env: { ...env, NODE_EXTRA_CA_CERTS: certificate.path } };
   const listMessages = () => [...server.world.messages.values()].filter(({ deleted }) => !deleted);
 
-  execFileSync('bash', ['-ec', createEnvFile], options);
-  edit('.env', (text) => text.replaceAll(/^(\w+)=$/gm, (line, name) => line + (variables[name] ?? '')));
+  execFileSync('bash', ['-ec', createEnvFile], { ...options, cwd: home });
+  const [tokens] = findBlocks(`tokens-${platform}`);
+  edit('.env', () => tokens.replaceAll(/(\w+)=.*/g, (_line, name) => `${name}=${variables[name]}`));
   const cluster = await openTerminal(startCluster, options, 'Ctrl-C');
   expect(cluster.read()).toContain(startBot);
 

@@ -8,7 +8,6 @@
 import { spawnSync } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import { buildSetupScript } from '../../../src/cli/member-setup/script.ts';
 import type { StepGroup } from '../../../src/domain/plan/step-groups.ts';
 import type { Strategy } from '../../../src/domain/common/strategy-names.ts';
 import { type Lab, startLab } from '../../tools/lab/lab.ts';
@@ -220,7 +219,7 @@ describe('strategies in restricted mode', () => {
 });
 
 describe('a member that does not allow the run', () => {
-  test('is named before approval with the command that allows the group, and its script is enough', async () => {
+  test('is named before approval with the command that allows the group, and that group is enough', async () => {
     await begin('downgraded-all', 'openssh', ['database']);
     await setUpAccess(lab, 'restricted', { groups: ['snap'], members: ['m2'] });
     const refused = await runConsole(asUser('alice', 'recover lab', 'runs'));
@@ -230,9 +229,8 @@ describe('a member that does not allow the run', () => {
 
     const { reasons, next } = requireLastData(refused, 'refusal');
     expect(reasons[0].text).toMatch(/^m2 does not allow/);
-    expect(next).toContain(': lockstep member-setup --add-groups database | ssh ');
-    await lab.runOnDisk('m2', buildSetupScript({ action: 'extend', groups: ['database'] }, '9.9.9'));
-    expect(await lab.must('m2', `sed -n 's/^allow //p' ${POLICY_FILE} | xargs`)).toBe('snap database');
+    expect(next).toContain('lockstep init --name lab --add-groups database');
+    await setUpAccess(lab, 'restricted', { groups: ['database', 'snap'], members: ['m2'] });
     await expectSucceeded(await runConsole(asUser('alice', 'recover lab', ...APPROVE)), 'patch-in-place', '501');
   });
 
@@ -247,7 +245,7 @@ describe('a member that does not allow the run', () => {
       fault: 'the program is outdated',
       client: 'openssh',
       command: `sed -i 's/^CODE_HASH=.*/CODE_HASH=${'0'.repeat(64)}/' /usr/local/bin/lockstep-member`,
-      advice: 'lockstep member-setup --program-only',
+      advice: 'lockstep update-program',
     },
   ] as const)('changes nothing if $fault after approval, and continues once it is fixed', async (testCase) => {
     await begin('downgraded-all', testCase.client, ['database']);

@@ -20,6 +20,11 @@ import { waitUntilSettled } from '../../tools/lab/state.ts';
 
 const MEMBERS = ['m1', 'm2', 'm3'];
 const INIT = 'lockstep init admin@m1 --yes';
+const NO_TEAM = [
+  [/Channel/, ''],
+  [/Person 1/, ''],
+] as const;
+const DEFAULTS = [...NO_TEAM, [/Access \(/, '']] as const;
 let lab: Lab;
 let workstation: Workstation;
 
@@ -68,20 +73,14 @@ test('a dry run, a refusal and --yes with an unknown host key all change nothing
   expect(plan).toContain(`{name: m3, host: ${getAddress('m3')}}`);
   expect(readdirSync(workstation.sshDirectory)).toEqual(['id_ed25519']);
   workstation.trustMembers();
-  const declined = [
-    [/members now\?/, 'no'],
-    [/only the files/, 'no'],
-  ] as const;
+  const declined = [...DEFAULTS, [/members now\?/, 'no'], [/only the files/, 'no']] as const;
   await expectExit(1, workstation.runInTerminal('lockstep init admin@m1', declined));
   await expectNoChange();
 });
 
 test('can write only the files, and prints the command that completes the setup', async () => {
   workstation.trustMembers();
-  const answers = [
-    [/members now\?/, 'no'],
-    [/only the files/, 'yes'],
-  ] as const;
+  const answers = [...NO_TEAM, [/members now\?/, 'no'], [/only the files/, 'yes']] as const;
   const output = await expectExit(0, workstation.runInTerminal('lockstep init admin@m1 --allow snap', answers));
   expect(await listSetUpMembers(lab)).toEqual([]);
   const command = /lockstep member-setup .*/.exec(output)?.[0] ?? '';
@@ -116,13 +115,33 @@ test('a new member is a warning, and its steps lead to a healthy cluster', async
   await workstation.run("sed -i '/name: m3/d' clusters.yaml");
 
   const card = await expectExit(1, workstation.run('lockstep status'));
-  const [init] = /lockstep init \S+ --name \S+/.exec(card) ?? [card];
-  const [entry] = /- \{name: m3.*\}/.exec(card) ?? [card];
-  await workstation.run(`${init.replace('init ', 'init admin@')} --yes --accept-new-host-keys`);
+  const [init] = /lockstep init --name \S+/.exec(card) ?? [card];
+  await expectExit(0, workstation.run(`${init} --login admin --yes --accept-new-host-keys`));
   expect(await listSetUpMembers(lab), card).toEqual(MEMBERS);
   expect(await lab.must('m3', "sed -n 's/^allow //p' /etc/lockstep/member.conf | xargs")).toBe('database');
-  await workstation.run(`sed -i '/name: m2/a\\      ${entry}' clusters.yaml`);
   await expectExit(0, workstation.run('lockstep status'));
+});
+
+test('refuses to add a configured cluster under a second name, even at other addresses', async () => {
+  workstation.trustMembers();
+  await expectExit(0, workstation.run(INIT));
+  const config = workstation.read('clusters.yaml');
+  const again = `lockstep init admin@${getAddress('m2')} --name other --yes --accept-new-host-keys`;
+  expect(await expectExit(1, workstation.run(again))).toContain('under the name lxd');
+  expect(workstation.read('clusters.yaml')).toBe(config);
+});
+
+test('changes the access and updates the program of the others while the first member is down', async () => {
+  workstation.trustMembers();
+  workstation.logInAsAdmin();
+  await expectExit(0, workstation.run(INIT));
+  await lab.must('m3', "echo '# another version' >> /usr/local/bin/lockstep-member");
+  await lab.partition('m1');
+  const output = await expectExit(1, workstation.run('lockstep update-program'));
+  expect(output).toMatch(/m1: skipped.*m3: updated.*2 of 3 members/s);
+  await expectExit(1, workstation.run('lockstep init --add-groups disaster --yes'));
+  expect(await lab.must('m2', "sed -n 's/^allow //p' /etc/lockstep/member.conf | xargs")).toBe('disaster');
+  expect(workstation.read('clusters.yaml')).toContain('access: restricted');
 });
 
 test('finds a member whose alias is wrong, and does not set up a host of another cluster', async () => {
@@ -191,6 +210,8 @@ test.each([
   await expectExit(0, workstation.run(`lockstep init ${args} --from ${from} --yes --accept-new-host-keys`));
   expect(workstation.read('clusters.yaml')).toContain('client: openssh');
   await expectExit(0, workstation.run(`lockstep init ${args} --yes`));
+  await expectExit(0, workstation.run('lockstep update-program --login admin'));
+  expect(await expectExit(2, workstation.run('lockstep service-setup'))).toContain('Jump hosts');
 });
 
 test('a service without an agent or aliases passes a jump host as docs/deployment.md describes', async () => {
@@ -207,7 +228,10 @@ test('a service without an agent or aliases passes a jump host as docs/deploymen
 
 test('Ctrl-C at a prompt closes the connections and changes nothing', async () => {
   workstation.trustMembers();
-  await expectExit(130, workstation.runInTerminal('lockstep init admin@m1', [[/members now\?/, '\u0003']]));
+  await expectExit(
+    130,
+    workstation.runInTerminal('lockstep init admin@m1', [...DEFAULTS, [/members now\?/, '\u0003']]),
+  );
   await expectNoChange();
 });
 

@@ -12,9 +12,9 @@ import { cleanUpTest, listLockstepFiles, readImpact } from '../../support/lab/cl
 import { createWorkstation, DOCTOR, listSetUpMembers, type Workstation } from '../../support/lab/workstation.ts';
 
 const MEMBERS = ['m1', 'm2', 'm3'];
-const SET_UP = [/members now\?/, 'yes'] as const;
-/** `check` does not assess a change of track, and the lab runs 5.0. */
-const LAB_TRACK_RELEASE = '5.0.9';
+const SET_UP = [/now\? \(yes/, 'yes'] as const;
+const LOGIN = [/Your SSH login/, 'admin'] as const;
+const DEFAULTS = [[/Channel/, ''], [/Person 1/, ''], [/Access \(/, ''], SET_UP] as const;
 let lab: Lab;
 
 beforeAll(async () => {
@@ -32,7 +32,7 @@ function requireBlock(name: string): string {
     .flatMap((page) => requirePage(page).blocks)
     .find(({ marks }) => marks.includes(`for=${name}`));
   if (block === undefined) throw new Error(`the docs have no block for=${name}`);
-  return block.text;
+  return block.text.trim();
 }
 
 async function succeed(running: ReturnType<Workstation['run']>): Promise<string> {
@@ -52,7 +52,7 @@ test('one command leads from an empty directory to the status, and the other sec
   await lab.scenario('healthy');
   const workstation = await createWorkstation(lab);
   const trust = [/Trust \d new host keys?\?/, 'yes'] as const;
-  const output = await succeed(workstation.runInTerminal(requireBlock('init'), [trust, trust, SET_UP]));
+  const output = await succeed(workstation.runInTerminal(requireBlock('init'), [trust, trust, ...DEFAULTS]));
   for (const member of MEMBERS)
     expect(output).toContain((await lab.must(member, 'ssh-keygen -lf /lab/state/hostkey.pub')).split(' ')[1]);
   expect(output).toMatch(/prod.*healthy/);
@@ -62,32 +62,33 @@ test('one command leads from an empty directory to the status, and the other sec
   expect(await readPolicy('m2')).toBe('');
   expect(await listLockstepFiles(lab)).toEqual([]);
   expect(await readImpact(lab)).toEqual([]);
-  await succeed(workstation.run(requireBlock('status').replace('5.21.2', LAB_TRACK_RELEASE)));
 
   const files = workstation.listFiles().map((name) => workstation.read(name));
   const listInstalled = (): Promise<readonly string[]> =>
     Promise.all(MEMBERS.map((member) => lab.must(member, "stat -c '%i %y' /usr/local/bin/lockstep-member")));
   const installed = await listInstalled();
-  await succeed(workstation.runInTerminal(requireBlock('init'), [SET_UP]));
+  await succeed(workstation.runInTerminal(requireBlock('init'), DEFAULTS));
   expect(await listInstalled()).toEqual(installed);
   expect(workstation.listFiles().map((name) => workstation.read(name))).toEqual(files);
 
-  const restricted = await succeed(workstation.runInTerminal(requireBlock('restricted'), [SET_UP]));
-  expect(restricted).toContain('ssh.access: restricted');
-  expect(restricted).not.toMatch(/warning/i);
-  editConfig(workstation, (text) =>
-    text.replace('access: read-only', 'access: restricted').replaceAll(/^ {4}# (?=roles:|watch:| {2})/gm, '    '),
-  );
+  editConfig(workstation, (text) => text.replace('access: read-only', 'access: read-only   # for now'));
+  const changed = await succeed(workstation.runInTerminal(requireBlock('change'), [LOGIN, [/Channel/, ''], SET_UP]));
+  expect(changed).toMatch(/equals root.*- +access: read-only.*\+ +access: restricted.*Apply this now/s);
+  expect(workstation.read('clusters.yaml')).toContain('access: restricted   # for now');
   await succeed(workstation.run(DOCTOR));
 
   workstation.trustMembers();
   await lab.must('m1', "sed -i 's/^VERSION=.*/VERSION=0.0.1/' /usr/local/bin/lockstep-member");
   expect(await succeed(workstation.run(requireBlock('update')))).toMatch(/^changed\n$/m);
   expect(await succeed(workstation.run(requireBlock('update')))).toMatch(/^unchanged\n$/m);
-  expect(await succeed(workstation.run(requireBlock('program')))).toMatch(/^unchanged\n$/m);
-  expect(await readPolicy('m1')).toBe('service database');
-  await succeed(workstation.run(requireBlock('groups')));
-  expect(await readPolicy('m1')).toBe('service database snap');
+  await lab.must('m2', "sed -i 's/^VERSION=.*/VERSION=0.0.1/' /usr/local/bin/lockstep-member");
+  expect(await succeed(workstation.runInTerminal(requireBlock('program'), [LOGIN]))).toMatch(
+    /m2: updated.*all 3 members/s,
+  );
+  expect(await lab.must('m2', 'grep ^VERSION= /usr/local/bin/lockstep-member')).not.toContain('0.0.1');
+  expect(await readPolicy('m1')).toBe('service instances database snap packages reboot');
+  await succeed(workstation.runInTerminal(requireBlock('groups'), [LOGIN, [/Channel/, ''], SET_UP]));
+  expect(await readPolicy('m1')).toBe('service instances database snap packages reboot disaster');
 
   await succeed(workstation.run('cp prod.key old.key'));
   await succeed(workstation.run(requireBlock('rotate')));
@@ -113,7 +114,7 @@ test('init finds the members while LXD is down, and a read-only key is enough fo
   await lab.scenario('downgraded-all');
   const workstation = await createWorkstation(lab);
   workstation.trustMembers();
-  await succeed(workstation.runInTerminal(requireBlock('init'), [SET_UP]));
+  await succeed(workstation.runInTerminal(requireBlock('init'), DEFAULTS));
   expect(await listSetUpMembers(lab)).toEqual(MEMBERS);
   const status = await workstation.run('lockstep status prod --json');
   expect(status.code).toBe(2);
@@ -139,12 +140,8 @@ test('a cluster with shell access migrates to restricted access', async () => {
     join(workstation.directory, 'clusters.yaml'),
     lab.clustersYaml.replace(/host: [\d.]+\.(\d+)/g, 'host: m$1').replace(lab.knownHosts, '~/.ssh/known_hosts'),
   );
-  const output = await succeed(workstation.runInTerminal(requireBlock('migrate'), [SET_UP]));
-  expect(output).toContain('ssh.user: lockstep-member');
-  expect(output).not.toMatch(/warning/i);
-  editConfig(workstation, (text) =>
-    text.replace('user: ops', 'user: lockstep-member').replace('sudo: true', 'access: restricted'),
-  );
+  const output = await succeed(workstation.runInTerminal(requireBlock('migrate'), [[/Channel/, ''], SET_UP]));
+  expect(output).toMatch(/\+ +user: lockstep-member.*OK: lab: healthy/s);
   for (const member of MEMBERS) await lab.must(member, `set -e\n${requireBlock('retire')}`);
   await succeed(workstation.run(`${DOCTOR} && lockstep status`));
 });

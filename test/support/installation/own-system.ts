@@ -2,11 +2,12 @@
  * An isolated copy of the host for tests that install software and start services. `own-system.sh` creates it, and this
  * module runs commands in it.
  */
-import { spawn, spawnSync } from 'node:child_process';
+import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
+import { type Answer, type CommandResult, runCommand } from '../system/run-command.ts';
 import { makeTemporaryDirectory } from '../system/temporary-directory.ts';
 
 const SCRIPT = fileURLToPath(new URL('own-system.sh', import.meta.url));
@@ -17,6 +18,10 @@ export interface IsolatedSystem {
   hostPath(path: string): string;
   /** Runs a script as root in root's home directory, stopping at the first command that fails. */
   exec(text: string, input?: string): { readonly code: number | null; readonly said: string };
+  /** Like `exec`, but does not block this process, and answers prompts. */
+  run(text: string, answers?: readonly Answer[]): Promise<CommandResult>;
+  /** Adds a network interface on a bridge of the host. `address` has a prefix length. */
+  plugIn(bridge: string, address: string): void;
   /** Starts a script as root in the background, without waiting for it to finish. */
   execInBackground(text: string): void;
   close(): Promise<void>;
@@ -37,6 +42,12 @@ export async function startIsolatedSystem(): Promise<IsolatedSystem> {
     exec(text, input = '') {
       const { status, stdout, stderr } = spawnSync('nsenter', buildNsenterArgs(text), { input, encoding: 'utf8' });
       return { code: status, said: `${stdout}${stderr}` };
+    },
+    run: (text, answers = []) => runCommand('nsenter', buildNsenterArgs(text), { answers }),
+    plugIn(bridge, address) {
+      const link = ['link', 'add', `${bridge}-sys`, 'up', 'master', bridge, 'type', 'veth', 'peer', 'name', 'eth0'];
+      execFileSync('ip', [...link, 'netns', getInitPid()]);
+      execFileSync('nsenter', buildNsenterArgs(`ip address add ${address} dev eth0; ip link set eth0 up`));
     },
     execInBackground(text) {
       spawn('nsenter', buildNsenterArgs(text), { stdio: 'ignore' });

@@ -2,21 +2,12 @@
  * An administrator's workstation for a lab: a home directory with an SSH key, the `lockstep` command, and the members'
  * names in /etc/hosts. ssh finds the home directory in /etc/passwd, so commands run in a private mount namespace.
  */
-import { spawn } from 'node:child_process';
 import { copyFileSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { CLI } from '../runner/build.ts';
 import type { Lab } from '../../tools/lab/lab.ts';
+import { type Answer, type CommandResult, runCommand } from '../system/run-command.ts';
 import { newDirectory } from './cluster.ts';
-
-interface CommandResult {
-  readonly code: number | null;
-  /** Standard output and standard error. */
-  readonly output: string;
-}
-
-/** A prompt to wait for, and the line to type at it. */
-type Answer = readonly [prompt: RegExp, line: string];
 
 export interface Workstation {
   /** The working directory, which starts empty. */
@@ -37,7 +28,6 @@ export interface Workstation {
 const ENTER =
   'for file in passwd hosts nsswitch.conf; do mount --bind "$HOME/etc/$file" "/etc/$file" || exit; done; exec "$@"';
 
-/** Also creates the user `admin` on the members, with the workstation's key and sudo. `lab.reset` removes it. */
 /** `doctor` fails if an alert has no outlet. A lab has no chat, so metrics are its outlet, which opens no port here. */
 export const DOCTOR = 'LOCKSTEP_METRICS_PORT=9464 lockstep doctor';
 
@@ -51,11 +41,7 @@ export async function createWorkstation(lab: Lab): Promise<Workstation> {
   write('etc/nsswitch.conf', 'passwd: files\ngroup: files\nhosts: files\n');
   write('bin/lockstep', `#!/bin/sh\nexec '${process.execPath}' '${CLI}' "$@"\n`, 0o755);
   copyFileSync(lab.key, join(sshDirectory, 'id_ed25519'));
-  const addAdmin = `id admin || useradd --home-dir /home/admin --password '*' --shell /bin/bash admin
-    install -d -o admin /home/admin /home/admin/.ssh
-    install -o admin -m 600 /home/ops/.ssh/authorized_keys /home/admin/.ssh
-    echo 'admin ALL=(ALL) NOPASSWD: ALL' > /etc/sudoers.d/admin`;
-  await Promise.all(lab.members.map(({ name }) => lab.must(name, addAdmin)));
+  await addAdmin(lab);
 
   function start(argv: readonly string[], answers: readonly Answer[]): Promise<CommandResult> {
     const env = {
@@ -66,25 +52,7 @@ export async function createWorkstation(lab: Lab): Promise<Workstation> {
       NO_COLOR: '1',
     };
     const [program, ...args] = ['unshare', '--mount', '--propagation', 'private', 'sh', '-c', ENTER, 'sh', ...argv];
-    const child = spawn(program, args, { cwd: directory, env });
-    const pending = [...answers];
-    let [output, answeredUpTo] = ['', 0];
-    const receive = (text: string): void => {
-      output += text;
-      const [prompt, line] = pending[0] ?? [];
-      if (prompt?.test(output.slice(answeredUpTo)) === true) {
-        answeredUpTo = output.length;
-        pending.shift();
-        child.stdin.write(`${line}\r`);
-      }
-      if (pending.length === 0) child.stdin.end();
-    };
-    child.stdin.on('error', () => undefined);
-    for (const stream of [child.stdout, child.stderr]) stream.setEncoding('utf8').on('data', receive);
-    receive('');
-    return new Promise((resolve) =>
-      child.once('close', (code) => resolve({ code, output: output.replaceAll('\r', '') })),
-    );
+    return runCommand(program, args, { cwd: directory, env, answers });
   }
 
   return {
@@ -101,6 +69,15 @@ export async function createWorkstation(lab: Lab): Promise<Workstation> {
       write('.ssh/known_hosts', byAddress.replaceAll(/^[\d.]+\.(\d+) /gm, 'm$1 '));
     },
   };
+}
+
+/** Creates the user `admin` on the members, with the lab's key and sudo. `lab.reset` removes it. */
+export async function addAdmin(lab: Lab): Promise<void> {
+  const script = `id admin || useradd --home-dir /home/admin --password '*' --shell /bin/bash admin
+    install -d -o admin /home/admin /home/admin/.ssh
+    install -o admin -m 600 /home/ops/.ssh/authorized_keys /home/admin/.ssh
+    echo 'admin ALL=(ALL) NOPASSWD: ALL' > /etc/sudoers.d/admin`;
+  await Promise.all(lab.members.map(({ name }) => lab.must(name, script)));
 }
 
 /** Lists the members that have Lockstep's user. */

@@ -11,7 +11,7 @@ export interface Proxy {
  * Starts a proxy that tunnels to 127.0.0.1, regardless of the requested host. It connects to that host's entry in
  * `ports`, or else to the requested port.
  */
-export async function startProxy(cleanup, { status = 200, ports = {} } = {}): Promise<Proxy> {
+export async function startProxy(cleanup, { status = 200, ports = {}, address = '127.0.0.1' } = {}): Promise<Proxy> {
   const requests: Proxy['requests'] = [];
   const open = new Set<Socket>();
   const server = createServer();
@@ -37,7 +37,7 @@ export async function startProxy(cleanup, { status = 200, ports = {} } = {}): Pr
     }
   });
   await new Promise<void>((resolve) => {
-    server.listen(0, '127.0.0.1', resolve);
+    server.listen(0, address, resolve);
   });
   cleanup.push(() => {
     for (const socket of open) socket.destroy();
@@ -45,5 +45,5 @@ export async function startProxy(cleanup, { status = 200, ports = {} } = {}): Pr
       server.close(() => resolve());
     });
   });
-  return { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`, requests };
+  return { url: `http://${address}:${(server.address() as AddressInfo).port}`, requests };
 }

@@ -38,7 +38,7 @@ parse_request() {
   load_arguments "$@"
   # The code is compared first, because a command or argument that is unknown here may exist in the approved code.
   if optional code is_sha256 && [ "$value" != "$CODE_HASH" ]; then
-    reject 'this is not the version that was approved; update it with lockstep member-setup' reason=outdated
+    reject 'this is not the version that was approved; update it with lockstep update-program' reason=outdated
   fi
   case " $STEPS $OTHER_COMMANDS " in *" $COMMAND "*) ;; *) reject 'unknown command' reason=unknown-command ;; esac
   optional mode is_one_of check cleanup

@@ -122,6 +122,8 @@ describe('a command line with sudo', () => {
     'messages/member-access.ts',
     // For Lockstep's own host.
     'config/messages/locations.ts',
+    'messages/cli/manual.ts',
+    'messages/cli/service-setup.ts',
   ];
 
   test('is built only in the files of the printed commands', () => {

@@ -73,12 +73,14 @@ async function installProgram(s: Session): Promise<void> {
   expect(await s.lab.must('m2', `sha256sum ${program}`)).toBe(checksum);
 
   await s.lab.must('m2', `echo '# another version' >>${program}`);
-  const hosts = ['m1', 'm2'].map((host) => ({ host, port: 22 }));
-  await s.pasteOnWorkstation(workstation, { of: 'update-program', hosts });
+  await s.pasteOnWorkstation(workstation, { of: 'update-program' });
   expect(await s.lab.must('m2', `sha256sum ${program}`)).toBe(checksum);
 
   await s.lab.must('m3', `echo '# another version' >>${program}`);
-  await s.pasteOnWorkstation(workstation, { of: 'update-members', cluster: 'prod', host: { host: 'm1', port: 22 } }, [
+  await s.pasteOnWorkstation(workstation, { of: 'update-members', cluster: 'prod' }, [
+    [/Channel/, ''],
+    [/Person 1/, ''],
+    [/Access \(/, ''],
     [/now\? \(yes or no\)/, 'yes'],
   ]);
   expect(await s.lab.must('m3', `sha256sum ${program}`)).toBe(checksum);

@@ -28,7 +28,10 @@ const [RUN, INCIDENT] = ['r000000', 'i000000'];
 export const NEWEST_RUN = 'rzzzzzz';
 
 /** The commands that cannot run on simulated members, with the reason. */
-export const NOT_TIMED = { init: 'It sets up real hosts through a root shell.' };
+export const NOT_TIMED = {
+  init: 'It sets up real hosts through a root shell.',
+  'update-program': 'It updates real hosts through a root shell.',
+};
 
 const SHELL = ['shell', 'shell+service'] as const;
 const FIXED = { only: ['shell'], isFixed: true } as const;
@@ -46,6 +49,7 @@ const ENTRIES: readonly (string | Line | readonly (string | Line)[])[] = [
   { text: '__complete status p', only: ['shell'] },
   { text: 'completion bash', ...FIXED },
   { text: 'member-setup prod --access read-only', ...FIXED },
+  { text: 'service-setup', ...FIXED },
   { text: 'register', ...FIXED },
   { text: 'demo --data demo', until: /LXD is down/, ...FIXED },
   { text: 'rehearsal --scenario healthy --dir trial', until: /is running/, ...FIXED },
