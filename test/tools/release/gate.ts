@@ -143,6 +143,7 @@ const WHOLE_PRODUCT = {
   'test/suites/e2e/listings.integration.test.ts': NONE,
   'test/suites/e2e/ok-to-stop.integration.test.ts': NONE,
   'test/suites/e2e/shell.integration.test.ts': ['takes no name but the login'],
+  'test/suites/e2e/stop.integration.test.ts': ['while a probe hangs', 'after a SIGTERM'],
   'test/suites/e2e/usage.integration.test.ts': NONE,
   'test/suites/journeys/sample.integration.test.ts': NONE,
   'test/tools/gallery/gallery.integration.test.ts': NONE,
