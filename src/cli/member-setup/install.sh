@@ -132,7 +132,13 @@ verify_program() {
 
 # ---- The policy
 
+# Keeps the comments of the existing file, unless a user other than root could have written them.
 format_policy() {
+  if is_policy_protected 2>/dev/null; then
+    grep -aE -e '^[[:space:]]*(#|$)' -e "$(format_policy_pattern "$(echo "$ALLOW" | tr ' ' '|')")" "$POLICY_FILE"
+    for group in $ALLOW; do policy_lists "$group" || echo "allow $group"; done
+    return 0
+  fi
   echo '# The step groups that Lockstep may run on this member, one line "allow GROUP" each. Without such a line, the'
   echo '# member is read-only. The groups are service, instances, database, snap, packages, reboot and disaster.'
   for group in $ALLOW; do echo "allow $group"; done
@@ -149,9 +155,12 @@ is_policy_protected() {
   [ ! -L "$POLICY_FILE" ] && [ "$(stat -L -c '%u %A' "$POLICY_DIR" "$POLICY_FILE" | grep -c '^0 .....-..-')" = 2 ]
 }
 
-policy_lists() {
-  grep -Eq "^[[:space:]]*allow[[:space:]]+$1([[:space:]]+#.*|[[:space:]]*)\$" "$POLICY_FILE"
+# format_policy_pattern GROUPS: the groups are separated by `|`.
+format_policy_pattern() {
+  printf '^[[:space:]]*allow[[:space:]]+(%s)([[:space:]]+#.*|[[:space:]]*)$' "$1"
 }
+
+policy_lists() { grep -Eq "$(format_policy_pattern "$1")" "$POLICY_FILE"; }
 
 report_policy() {
   allowed=

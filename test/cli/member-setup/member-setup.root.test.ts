@@ -133,10 +133,26 @@ test('an update repairs the files and keeps the policy, unless an option replace
   expect(listWarnings(setUp('read-only'))).toEqual(['policy-kept']);
   expect(readAllowed()).toEqual(['database']);
   setUp('restricted', '--allow', 'all');
-  expect(readAllowed()).toEqual(['service', 'instances', 'database', 'snap', 'packages', 'reboot', 'disaster']);
+  expect(readAllowed()).toEqual(['database', 'service', 'instances', 'snap', 'packages', 'reboot', 'disaster']);
   setUp('restricted', '--access', 'read-only');
   expect(readAllowed()).toEqual([]);
   expect(listWarnings(setUp('restricted'))).toEqual(['policy-kept']);
+});
+
+test('a change of the groups keeps the comments, unless others can write to the file', () => {
+  setUp('read-only');
+  const edited = '# Ticket 7\\r\\nallow snap # until May\\r\\n\\r\\n  allow service\\t# Ben\\r\\n#allow reboot';
+  runShell(`printf '${edited}' > ${POLICY_FILE}`);
+  expect(setUp('restricted', '--allow', 'service,reboot')).toContain('access: restricted (service, reboot)');
+  expect(runShell(`cat ${POLICY_FILE}`)).toBe(
+    '# Ticket 7\r\n\r\n  allow service\t# Ben\r\n#allow reboot\nallow reboot\n',
+  );
+  expect(setUp('restricted', '--allow', 'service,reboot').at(-1)).toBe('unchanged');
+
+  runShell(`chmod o+w ${POLICY_FILE}`);
+  setUp('restricted', '--allow', 'service');
+  expect(runShell(`cat ${POLICY_FILE}`)).not.toContain('Ticket');
+  expect(readAllowed()).toEqual(['service']);
 });
 
 test("keeps another installation's key, and revokes it only with --public-key", () => {
