@@ -208,8 +208,9 @@ describeEachPackaging(({ members, commonDir, databaseDir }) => {
       expect(runPostconditionCheck(root, BACKUP_STEP)).toBe('done');
     });
 
-    test('survives removal of the package and its data', () => {
+    test.each(['the same', 'another'])('survives removal of the package and its data on %s file system', (which) => {
       const root = members.stopped();
+      if (which === 'another') root.standIn('ln', '#!/bin/sh\necho "ln: Invalid cross-device link" >&2; exit 1\n');
       runStep(root, BACKUP_STEP);
       root.remove(commonDir);
       const externalFolder = `var/backups/lockstep/${RUN}`;

@@ -10,8 +10,6 @@
 . lib/processes.sh
 
 MAX_BACKUP_ATTEMPTS=5
-# The disk space to keep free beyond the size of the database directory: 64 MiB.
-BACKUP_RESERVE_BYTES=67108864
 
 define_back_up() {
   describe any change
@@ -24,7 +22,7 @@ define_back_up() {
 run_back_up() {
   [ -d "$DATABASE_DIR" ] && [ -r "$DATABASE_DIR" ] && [ -x "$DATABASE_DIR" ] || refused reason=no-database
   if has_requested_backup; then
-    link_backup_outside_snap 2>/dev/null
+    keep_external_backup database.tgz 2>/dev/null
     finish_with_backup already
   fi
   if [ "$consistent" = yes ]; then
@@ -38,7 +36,7 @@ run_back_up() {
   verify_backup_draft
   commit_backup_draft
   is_backup_intact "$backup_dir" || failed reason=verify
-  link_backup_outside_snap 2>/dev/null
+  keep_external_backup database.tgz 2>/dev/null
   finish_with_backup finish_done "files=$((file_count))" "tries=$attempts" "unchanged=$unchanged"
 }
 
@@ -63,9 +61,7 @@ finish_with_backup() {
 require_space_for_backup() {
   used_bytes=$(du -sb "$DATABASE_DIR") || [ -n "$used_bytes" ] || failed reason=size
   used_bytes=${used_bytes%%[!0-9]*}
-  # stat prints the number of available blocks and the block size.
-  free_blocks=$(stat -f -c '%a %S' "$backup_dir") || failed reason=free
-  free_bytes=$((${free_blocks% *} * ${free_blocks#* }))
+  read_free_bytes "$backup_dir" || failed reason=free
   needed_bytes=$((used_bytes + BACKUP_RESERVE_BYTES))
   [ "$free_bytes" -gt "$needed_bytes" ] || refused reason=disk-low "need=$needed_bytes" "free=$free_bytes"
 }
@@ -117,13 +113,4 @@ commit_backup_draft() {
 abandon_backup() {
   rm -f "$backup_draft"
   failed "$@"
-}
-
-# Hard-links the backup outside the snap's data directory, which uses no extra space. If the snap's data is on its own
-# file system, linking fails and only the original remains.
-link_backup_outside_snap() {
-  external_dir="$EXTERNAL_BACKUP_DIR/$run_id"
-  mkdir -p "$external_dir" &&
-    ln -f "$backup_dir/database.tgz" "$backup_dir/database.tgz.sha256" "$external_dir" ||
-    rm -rf "$external_dir"
 }

@@ -25,8 +25,7 @@ run_dump_database() {
   printf '%s  global.sql\n' "${checksum_line%% *}" >"$run_dir/global.sql.sha256" &&
     mv -f "$dump_draft" "$run_dir/global.sql" && rm -f "$dump_draft.err" &&
     sync "$run_dir" "$run_dir/global.sql" "$run_dir/global.sql.sha256" || abandon_dump reason=write
-  # As with a backup, a second link keeps the dump if the snap is removed.
-  { mkdir -p "$EXTERNAL_BACKUP_DIR/$run_id" && ln -f "$run_dir/global.sql" "$EXTERNAL_BACKUP_DIR/$run_id"; } 2>/dev/null
+  keep_external_backup global.sql 2>/dev/null
   finish_with_dump finish_done
 }
 
