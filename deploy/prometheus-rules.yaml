@@ -52,6 +52,16 @@ groups:
           description: "To install it, run `/lxd update-hosts {{ $labels.cluster }} --security` in chat."
           runbook: docs/operation.md#alerts
 
+      - alert: LockstepUpdatesUnknown
+        # Without current package lists, no security update would raise the alert above.
+        expr: max by (instance, cluster, member) (lockstep_pending_updates_unknown{reason=~"no-lists|stale-lists|read-failed|program-outdated"}) and on (instance, cluster) lockstep_watch_period_seconds > 0
+        for: 6h
+        labels: {severity: warning}
+        annotations:
+          summary: "The pending updates on {{ $labels.member }} of {{ $labels.cluster }} have been unknown for 6 hours"
+          description: "For the reason and the next step, run `lockstep status {{ $labels.cluster }}` on the Lockstep host."
+          runbook: docs/operation.md#alerts
+
       - alert: LockstepNotLooking
         expr: time() - lockstep_last_probe_timestamp_seconds > 10 * lockstep_watch_period_seconds + 300
         for: 5m

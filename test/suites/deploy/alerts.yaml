@@ -180,6 +180,25 @@ tests:
               description: "To install it, run `/lxd update-hosts prod --security` in chat."
               runbook: docs/operation.md#alerts
 
+  - name: unknown updates alert even if the reason changes, but not for a host without apt or an unmonitored cluster
+    interval: 1m
+    input_series:
+      - {series: 'lockstep_pending_updates_unknown{instance="a", cluster="prod", member="m1", reason="stale-lists"}', values: 1x100 stale}
+      - {series: 'lockstep_pending_updates_unknown{instance="a", cluster="prod", member="m1", reason="read-failed"}', values: _x100 1x300}
+      - {series: 'lockstep_pending_updates_unknown{instance="a", cluster="prod", member="m2", reason="no-apt"}', values: 1x400}
+      - {series: 'lockstep_pending_updates_unknown{instance="a", cluster="unmonitored", member="m1", reason="no-lists"}', values: 1x400}
+      - {series: 'lockstep_watch_period_seconds{instance="a", cluster="prod"}', values: 60x400}
+    alert_rule_test:
+      - {eval_time: 350m, alertname: LockstepUpdatesUnknown}
+      - eval_time: 370m
+        alertname: LockstepUpdatesUnknown
+        exp_alerts:
+          - exp_labels: {instance: a, cluster: prod, member: m1, severity: warning}
+            exp_annotations:
+              summary: The pending updates on m1 of prod have been unknown for 6 hours
+              description: "For the reason and the next step, run `lockstep status prod` on the Lockstep host."
+              runbook: docs/operation.md#alerts
+
   - name: a lasting warning and a failing webhook alert, and an accepted or muted warning does not
     interval: 1m
     input_series:
