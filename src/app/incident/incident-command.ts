@@ -28,11 +28,11 @@ import {
   changeIncident,
   changeSeverity,
   showIncident,
-  listIncidents,
   MAX_TITLE_LENGTH,
   addIncidentNote,
   openIncident,
 } from './incidents.ts';
+import { listIncidents } from './list-incidents.ts';
 import { findImpliedCluster, listLocalClusters } from '../context/cluster-lookup.ts';
 import { findMistypedCluster } from '../parser/mistyped-cluster.ts';
 import { appendFreeText } from '../parser/free-text.ts';

@@ -3,7 +3,7 @@
  * updates the incident card, and the user gets a short private reply.
  */
 import type { Part } from '../../chat/build.ts';
-import { incidentAnswer, incidentData, incidentsData, incidentsMessage } from '../../chat/views/incident.ts';
+import { incidentAnswer, incidentData } from '../../chat/views/incident.ts';
 import { requireIncidentId, type ClusterName } from '../../domain/common/ids.ts';
 import type { Problem } from '../../domain/common/problem.ts';
 import { formatPerson, toPrincipal } from '../../domain/common/person.ts';
@@ -39,7 +39,7 @@ import { formatRecoveryIncidentTitle } from '../../messages/incidents/lifecycle.
 import type { Address } from '../../ports/chat.ts';
 import type { OpenIncidentRequest } from '../../ports/store.ts';
 import { limitReplies } from '../context/audience.ts';
-import { requireCluster, selectClusters } from '../context/cluster-lookup.ts';
+import { requireCluster } from '../context/cluster-lookup.ts';
 import type { CommandContext } from '../context/command-context.ts';
 import type { AppDeps } from '../context/deps.ts';
 import { replyWithProblem, refuse } from '../context/error-replies.ts';
@@ -68,7 +68,6 @@ import { REPORT_POLICY } from '../status/probe-cluster.ts';
 import { loadRecord } from '../problems/stored-record.ts';
 import { MAX_FIELD_LENGTHS } from '../../domain/incident/write-up-text.ts';
 
-const MAX_LISTED = 50;
 export const MAX_TITLE_LENGTH = MAX_FIELD_LENGTHS.title;
 
 export interface IncidentDetails {
@@ -405,17 +404,6 @@ async function belongsToIncident(
 ): Promise<boolean> {
   if (incident === id) return true;
   return (await deps.store.listTimeline({ incident: id })).some((entry) => entry.sequence === sequence);
-}
-
-export async function listIncidents(
-  ctx: CommandContext,
-  cluster: string | null,
-  severity: IncidentSeverity | null = null,
-): Promise<void> {
-  const visible = selectClusters(ctx, cluster);
-  const clusters = visible.map(({ name }) => name);
-  const shown = await ctx.deps.store.listIncidents({ clusters, ...(severity && { severity }), limit: MAX_LISTED });
-  await ctx.post({ message: incidentsMessage(shown, visible[0]?.name ?? null, severity), data: incidentsData(shown) });
 }
 
 async function replyWithIncident(

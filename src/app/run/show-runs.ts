@@ -1,6 +1,7 @@
 /** Implements `runs`: lists recent runs, or shows one with its steps and their last lines of output. */
 import { runDetailData, runDetailMessage, runsData, runsMessage, runTextMessage } from '../../chat/views/run.ts';
-import { isPending, RUN_STATES, type Run } from '../../domain/run/run.ts';
+import type { ClusterName } from '../../domain/common/ids.ts';
+import { isPending, OPEN_STATES, RUN_STATES, type Run } from '../../domain/run/run.ts';
 import { planDetailMessage } from '../../chat/views/plan.ts';
 import { listStepSql } from '../../lxd/step-sql.ts';
 import { META_KEYS } from '../../ports/meta-keys.ts';
@@ -23,11 +24,30 @@ export async function showRuns(ctx: CommandContext, id: string | null): Promise<
   const place = ctx.place.clusters.length === 0 ? UNBOUND : ctx.place;
   const visible = visibleClusters(ctx.person, ctx.deps.clusters).map(({ name }) => name);
   const clusters = visible.filter((name) => includesCluster(place, name));
-  const runs = await loadListedRuns(ctx, await ctx.deps.store.listRunSummaries({ clusters, limit: MAX_RECENT_RUNS }));
-  const root = await ctx.post({ message: runsMessage(runs, ctx.deps.clock.nowMs()), data: runsData(runs) });
+  const { runs, hasOlder } = await loadRunList(ctx, clusters);
+  const message = runsMessage(runs, ctx.deps.clock.nowMs(), { hasOlder });
+  const root = await ctx.post({ message, data: runsData(runs) });
   const only = runs[0];
   if (only !== undefined && runs.length === 1)
     await ctx.post(await renderRunDetail(ctx, only), ctx.address.thread ?? root);
+}
+
+interface RunList {
+  readonly runs: readonly Run[];
+  readonly hasOlder: boolean;
+}
+
+/** A scheduled or paused run is listed however many runs were requested after it. */
+async function loadRunList(ctx: CommandContext, clusters: readonly ClusterName[]): Promise<RunList> {
+  const { store } = ctx.deps;
+  const summaries = await store.listRunSummaries({ clusters, limit: MAX_RECENT_RUNS + 1 });
+  const recent = await loadListedRuns(ctx, summaries.slice(0, MAX_RECENT_RUNS));
+  if (summaries.length <= MAX_RECENT_RUNS) return { runs: recent, hasOlder: false };
+  const open = await store.listRuns({ states: OPEN_STATES });
+  const olderOpen = open.filter(
+    ({ id, cluster }) => clusters.includes(cluster) && !recent.some((run) => run.id === id),
+  );
+  return { runs: [...recent, ...olderOpen], hasOlder: true };
 }
 
 /** Shows the exact command of every step. */

@@ -301,8 +301,13 @@ export function incidentAnswer(reply: string, incident: Incident, location: read
   ]);
 }
 
+export interface IncidentList {
+  readonly incidents: readonly Incident[];
+  readonly hasOlder: boolean;
+}
+
 export function incidentsMessage(
-  incidents: readonly Incident[],
+  { incidents, hasOlder }: IncidentList,
   cluster: string | null,
   severity: Incident['severity'] | null = null,
 ): Message {
@@ -327,6 +332,7 @@ export function incidentsMessage(
         each.title,
       ]),
     ),
+    ...(hasOlder ? [text(INCIDENT_CARD.olderOmitted())] : []),
     nextCommand(`timeline ${newest.id}`),
   ]);
 }

@@ -291,7 +291,7 @@ export function runTextMessage(run: Run, listSql: ListStepSql): Message {
   ]);
 }
 
-export function runsMessage(runs: readonly Run[], now: number): Message {
+export function runsMessage(runs: readonly Run[], now: number, { hasOlder }: { readonly hasOlder: boolean }): Message {
   if (runs.length === 0)
     return message(RUN_CARD.noneTitle(), 'neutral', [text(RUN_CARD.none()), nextCommand('status')]);
   const title = formatRunsTitle(runs.length);
@@ -309,6 +309,7 @@ export function runsMessage(runs: readonly Run[], now: number): Message {
       ]),
       [0, 1, 2, 3],
     ),
+    ...(hasOlder ? [text(RUN_CARD.olderOmitted())] : []),
     nextCommand(`runs ${runs[0]?.id ?? ''}`),
   ]);
 }

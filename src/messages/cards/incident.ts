@@ -24,6 +24,7 @@ export function formatIncidentsTitle(count: number, open: number): string {
 }
 
 export const INCIDENT_CARD = {
+  olderOmitted: () => "Older resolved incidents are not listed. An export of their cluster's timeline has them.",
   mitigated: (incident: Incident) => `incident mitigated ${formatIncidentDuration(incident, incident.mitigated)}`,
   resolved: (incident: Incident) => `incident resolved ${formatIncidentDuration(incident, incident.resolved)}`,
   mitigation: (incident: Incident) => `It was mitigated ${formatIncidentDuration(incident, incident.mitigated)}.`,

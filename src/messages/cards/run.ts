@@ -178,6 +178,7 @@ export function formatRunsTitle(count: number): string {
 }
 
 export const RUN_CARD = {
+  olderOmitted: () => "Older runs that have ended are not listed. An export of their cluster's timeline has them.",
   scheduled: (decision: string) =>
     `${decision}. Nothing runs until the scheduled time. Lockstep checks the members again before it starts.`,
   untouched: () => 'No instance was restarted.',
