@@ -32,7 +32,7 @@ export async function serviceSetupCommand(args: readonly string[]): Promise<numb
   const { config, data } = parsed.value;
   const defaultPath = getDefaultClustersPath(process.cwd());
   if (!defaultPath.ok) return reportUsageError(defaultPath.error);
-  // Once the service exists, the script is still good for its unit and for new tokens.
+  // Once the service exists, the script is still good for its unit.
   const isServiceOnly = config === undefined && !existsSync(defaultPath.value) && defaultsToService({});
   const opened = isServiceOnly ? openWithoutClusters(data) : readConfigured({ config, data }, 'own');
   if (!opened.ok) return opened.exitCode;
@@ -59,7 +59,8 @@ function buildScript({ clusters, clustersPath, dataDir }: Config, start: 'yes' |
   const text = clustersPath === null ? '' : editYaml(decodeText(readFileSync(clustersPath)), edits)?.text;
   if (text === undefined) return err(CONFIG_ERRORS.notEditable(clustersPath ?? ''));
   const envFile = resolve('.env');
-  const origins = listVariableOrigins(envFile);
+  // Without a clusters.yaml beside it, a .env may be that of any other program.
+  const origins = clustersPath === null ? ok([]) : listVariableOrigins(envFile);
   if (!origins.ok) return origins;
   const exported = origins.value.find(isExportedSecret);
   if (exported !== undefined) return err(SERVICE_SETUP_ERRORS.exportedSecret(exported.name));
