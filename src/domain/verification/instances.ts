@@ -42,8 +42,8 @@ export function listInstancesAtStart({ members }: ClusterObservation): readonly 
  */
 export function markStoppedInstances(evidence: InstanceEvidence): readonly InstanceAtStart[] | null {
   // After a reboot, the record does not show that the instance was stopped before the host went down.
-  const rebooted = evidence.observation.members.filter(({ member, facts }) => hasRebooted(evidence, member, facts));
-  const outcomes = traceInstances(evidence).filter(({ member }) => !memberNames(rebooted).includes(member));
+  const rebooted = listRebooted(evidence);
+  const outcomes = traceInstances(evidence).filter(({ member }) => !rebooted.includes(member));
   const stopped = new Set(outcomes.flatMap(({ name, outcome }) => (outcome === 'stopped' ? name : [])));
   const isNew = ({ name, wasStopped }: InstanceAtStart): boolean => stopped.has(name) && wasStopped !== true;
   const { instances } = evidence.start;
@@ -83,6 +83,11 @@ export function traceInstances(evidence: InstanceEvidence): readonly InstanceOut
       }),
     ];
   });
+}
+
+/** Returns the members whose host has rebooted since the run's start. */
+export function listRebooted(evidence: InstanceEvidence): readonly MemberName[] {
+  return memberNames(evidence.observation.members.filter(({ member, facts }) => hasRebooted(evidence, member, facts)));
 }
 
 function hasRebooted({ start }: InstanceEvidence, member: MemberName, facts: MemberFacts | null): boolean {

@@ -11,7 +11,7 @@ import type { RunEvent } from '../../domain/timeline/event-payloads.ts';
 import { checkStageGate, checkStopGate } from '../../planner/plan-operation.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { findGateWaitS, getStepTraits, mayStopOnlineDaemon } from '../../domain/run/step-traits.ts';
-import { checkInstances } from '../../domain/verification/instances.ts';
+import { checkInstances, listRebooted } from '../../domain/verification/instances.ts';
 import type { UnmetCondition } from '../../domain/verification/types.ts';
 import type { Reason } from '../../procedures/shared/reasons.ts';
 import {
@@ -155,10 +155,13 @@ async function findBlockers(
   return unsafe.length > 0 ? unsafe : added;
 }
 
-/** Checks the instances of the members whose daemon the run has already stopped. */
+/**
+ * Checks the instances of the members whose daemon the run has already stopped. If a host has rebooted and its daemon
+ * waits for the others, its instances cannot start before the run has gone on, so the final verification judges them.
+ */
 async function checkStoppedMembers(
   context: RunContext,
-  { observation }: RunSnapshot,
+  { observation, diagnosis }: RunSnapshot,
 ): Promise<readonly UnmetCondition[]> {
   const run = await context.journal.read();
   const stops = listRunSteps(run).filter(
@@ -166,7 +169,10 @@ async function checkStoppedMembers(
   );
   const evidence = await loadInstanceEvidence(context.deps.store, run, observation);
   await recordStoppedInstances(context.deps.store, run, evidence);
-  return [...new Set(memberNames(stops))].flatMap((member) => checkInstances(evidence, member));
+  const waiting = memberNames(diagnosis.members.filter(({ phase }) => phase === 'waiting'));
+  const deferred = listRebooted(evidence).filter((member) => waiting.includes(member));
+  const checked = [...new Set(memberNames(stops))].filter((member) => !deferred.includes(member));
+  return checked.flatMap((member) => checkInstances(evidence, member));
 }
 
 /** Whether waiting is of no use. Only an operator can end a stray copy. */

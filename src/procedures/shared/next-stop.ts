@@ -4,6 +4,8 @@
  */
 import { hasDatabase, isOnline, isReady } from '../../domain/cluster/liveness.ts';
 import { memberNames, type MemberName } from '../../domain/common/ids.ts';
+import { findCurrentFatal } from '../../domain/diagnosis/diagnosis-context.ts';
+import { isSkewFailure } from '../../domain/diagnosis/facts/log-analysis.ts';
 import { getClusterView } from '../../domain/diagnosis/shared/cluster-view.ts';
 import { APPLICATION_ERRORS } from '../../domain/diagnosis/shared/dial-errors.ts';
 import { losesWrites, type StopForecast } from '../../domain/maintenance/predict-stop.ts';
@@ -61,9 +63,23 @@ export function guardNextStop(
   // Once the stage has begun, its own steps may be the cause of any other finding.
   const unresolved = hasBegun ? findings.filter(isBrokenLink) : findings;
   if (unresolved.length > 0) return unresolved;
-  const isAnnounced: OutageDeclaration = (forecast) =>
-    isDeclared(forecast) && listImpaired(forecast).every((member) => baseline.impaired.includes(member));
+  const outdated = stop.changesVersion ? listOutdated(context, stages) : [];
+  const isAnnounced: OutageDeclaration = (forecast) => {
+    const faults = { ...forecast, offline: forecast.offline.filter((member) => !outdated.includes(member)) };
+    return isDeclared(faults) && listImpaired(faults).every((member) => baseline.impaired.includes(member));
+  };
   return guardOutage(context, stop, isAnnounced);
+}
+
+/**
+ * An old daemon that restarts during a version change, as after a reboot, fails the version check. Only its own stage
+ * can bring it back, so waiting for it would never end.
+ */
+function listOutdated({ reached }: PlannerContext, stages: readonly PlanStage[]): readonly string[] {
+  const remaining = listStoppedMembers(stages);
+  return memberNames(
+    reached.filter((node) => remaining.includes(node.member) && isSkewFailure(findCurrentFatal(node))),
+  );
 }
 
 /** A daemon that the probe has missed may be online. A version change also needs the members of its later stages. */

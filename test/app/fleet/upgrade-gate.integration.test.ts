@@ -3,12 +3,12 @@ import { expect, test } from 'vitest';
 import { listMemberOperations } from '../../../src/simulator/model/operations.ts';
 import { updateLeader } from '../../../src/simulator/model/raft.ts';
 import { submitRequest } from '../../../src/simulator/model/user-requests.ts';
-import { injectFault } from '../../tools/explorer/hosts.ts';
+import { injectFault, repairHost } from '../../tools/explorer/hosts.ts';
 import { afterStage, approve, canWrite, cutOff, findNewestRun, measureOutageAfterFault } from './procedure-requests.ts';
 import { startTeam } from './team.ts';
 
-async function planUpgrade(size = 3) {
-  const team = await startTeam({ name: 'prod', builds: { pair: 'fixed', from: 'lower' }, size });
+async function planUpgrade(size = 3, pair = 'fixed') {
+  const team = await startTeam({ name: 'prod', builds: { pair, from: 'lower' }, size });
   const site = team.sites.prod;
   site.release(site.builds.higher.revision);
   await team.type('Ada', 'upgrade prod');
@@ -56,6 +56,28 @@ test('it pauses while an old daemon serves if the host of its last member stops 
   const inject = (): void => injectFault(site, site.member(order.at(-1)), 'power loss');
   expect(await measureOutageAfterFault(team, findStage('check-upgraded'), inject)).toBe(0);
   expect([(await findNewestRun(team)).state, listUpgraded()]).toEqual(['paused', [order[0]]]);
+});
+
+// The old daemon of the pair `plain` crash-loops beside an upgraded member, and that of `fixed` waits.
+test.for([
+  ['plain', 0],
+  ['plain', 1],
+  ['plain', 2],
+  ['fixed', 1],
+  ['fixed', 2],
+])('with the builds %s, a retry finishes it after member number %i has lost power', async ([pair, position]) => {
+  const { team, site, order, findStage, listUpgraded } = await planUpgrade(3, pair);
+  const member = site.member(order[position]);
+  await measureOutageAfterFault(team, findStage('check-upgraded'), () => injectFault(site, member, 'power loss'));
+  expect([(await findNewestRun(team)).state, listUpgraded()]).toEqual(['paused', [order[0]]]);
+
+  repairHost(site, member);
+  await team.watch(2);
+  await team.type('Ada', 'resume retry');
+  await team.watch(8);
+  expect([listUpgraded(), canWrite(site)]).toEqual([site.names, true]);
+  const card = team.messages.findLast(({ text }) => text.includes('upgrade paused')).text;
+  expect(card).toMatch(new RegExp(`final verification.*went down on ${member.name}`, 's'));
 });
 
 test("the canary waits for a user's move between the other members", async () => {
