@@ -31,13 +31,21 @@ save_member() {
 }
 
 reset() {
-  local member
+  local member started
+  started=$(date +%s)
   for member in $(members); do power_off "$member"; done
   for member in $(members); do restore_member "$member" & done
   wait_jobs
   for member in $(members); do power_on "$member"; done
   for member in $(members); do wait_for 60 "the daemon of $member" on "$member" lxd waitready --timeout 3; done
   wait_for 60 "all members to be online" all_online
+  # The heartbeats of a recent snapshot still show every member as online, but may expire before the first new one.
+  wait_for 60 "a new heartbeat of each member" has_heartbeats_since "$started"
+}
+
+has_heartbeats_since() {
+  local older="SELECT 'older=' || COUNT(*) FROM nodes WHERE CAST(strftime('%s', heartbeat) AS INTEGER) < $1"
+  [[ $(on m1 timeout 10 lxd sql global "$older" 2> /dev/null) == *'older=0 '* ]]
 }
 
 restore_member() {
