@@ -82,9 +82,6 @@ describe.each(['incus', 'signed'] as const)('%s', (packaging) => {
     await lab.must('m2', 'systemctl stop race');
 
     expectSucceeded(restored);
-    const result = await lab.must('m2', `cat ${pkg.commonDir}/lockstep/maintenance/restore.result`);
-    // LXD 5.0 refuses to finish the move of an instance that has started.
-    if (!pkg.hasSnapd) expect(result).toMatch(/ ended=r\d/);
     const records = await readInstanceRecords(lab, pkg.admin);
     const describePlace = ({ name, member }: { name: string; member: string }) => `${name} on ${member}`;
     expect(readInstanceProcesses(lab).map(describePlace).toSorted()).toEqual(records.map(describePlace).toSorted());
@@ -100,5 +97,9 @@ describe.each(['incus', 'signed'] as const)('%s', (packaging) => {
         `${pkg.client} stop --force ${name} && ${pkg.client} move ${name} --target m2 && ${pkg.client} start ${name}`,
       );
     }
+
+    const result = await lab.must('m2', `cat ${pkg.commonDir}/lockstep/maintenance/restore.result`);
+    // LXD 5.0 refuses to finish the move of an instance that has started.
+    if (!pkg.hasSnapd) expect(result, 'no move has hit the moment of a start').toMatch(/ ended=r\d/);
   });
 });

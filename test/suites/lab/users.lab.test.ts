@@ -147,7 +147,7 @@ describe.each([
 
   test('the leftover row of a move does not count as an operation', async () => {
     const row = "SELECT '0f0e0d0c-0000-4000-8000-000000000001', id, 11 FROM nodes WHERE name = 'm2'";
-    await lab.must('m1', `${pkg.admin} sql global "INSERT INTO operations (uuid, node_id, type) ${row}"`);
+    await lab.runSql('m1', `INSERT INTO operations (uuid, node_id, type) ${row}`, pkg.admin);
     const { members } = await probeLab(lab);
     const seenByOthers = members.filter(({ member }) => member !== 'm2');
     expect([seenByOthers, members].map((hosts) => [...readPlacement(hosts).moving])).toEqual([['m2'], []]);
