@@ -169,17 +169,15 @@ test('stops and starts a daemon that never became ready', async () => {
   expect(listSteps(end).slice(0, 4)).toEqual(['stop-not-ready@m1', 'start@m2', 'start@m3', 'start@m1']);
 });
 
+/** Imitates a deadlock of the database. In a partition, which the link test would find, a restart is refused. */
+const CUT_OFF_DAEMON = `printf '#!/bin/sh\\nexec /usr/bin/curl "$@" --local-port 20000-20999\\n' >/usr/local/bin/curl &&
+  chmod 755 /usr/local/bin/curl &&
+  nft 'add table inet deadlock; add chain inet deadlock out { type filter hook output priority 0; }
+    add rule inet deadlock out tcp dport 8443 tcp sport != 20000-20999 drop'`;
+
 test('replaces all daemons together if all are ready and the database responds on none', async () => {
   const pids = await readDaemonPids();
-  const setRoutes = (verb: 'add' | 'del'): Promise<unknown> =>
-    Promise.all(
-      lab.members.flatMap(({ name }) =>
-        lab.members
-          .filter((peer) => peer.name !== name)
-          .map((peer) => lab.must(name, `ip route ${verb} blackhole ${peer.host}/32`)),
-      ),
-    );
-  await setRoutes('add');
+  await onEach(CUT_OFF_DAEMON);
   const isSilent = async (member: string): Promise<boolean> =>
     (await lab.sh(member, 'timeout 3 lxd sql global "SELECT 1"')).code !== 0;
   await lab.waitUntil('no member has a leader', async () => (await Promise.all(ALL.map(isSilent))).every(Boolean));
@@ -187,7 +185,7 @@ test('replaces all daemons together if all are ready and the database responds o
   try {
     held = await holdConsole(asAlice('restart lab', ...APPROVE), { failpoint: 'before-intent', step: 'await-ready' });
   } finally {
-    await setRoutes('del');
+    await onEach('nft delete table inet deadlock; rm /usr/local/bin/curl');
   }
   const end = await held.release();
   await expectRestarted(end);
