@@ -3,9 +3,10 @@ import { existsSync } from 'node:fs';
 import { findOwnDataDir } from '../../config/load.ts';
 import type { EditedYaml } from '../../config/yaml-edit.ts';
 import { ok, type Result } from '../../domain/common/result.ts';
-import { INIT_MESSAGES } from '../../messages/cli/init.ts';
+import { INIT_MESSAGES, SERVICE_ROUTE_ERRORS } from '../../messages/cli/init.ts';
 import type { Hint } from '../../text/hint.ts';
 import { runDoctor } from '../admin/doctor-command.ts';
+import { derivePublicKeys } from '../member-setup/public-keys.ts';
 import { runStatus } from '../query/query-command.ts';
 import { reloadService } from '../service/reload-command.ts';
 import type { PathOptions } from '../shared/options.ts';
@@ -13,12 +14,13 @@ import { defaultsToService, locate } from '../shared/setup.ts';
 import { formatCommandWithPaths } from '../shared/shell-hints.ts';
 import { reportUsageError } from '../shared/usage-error.ts';
 import type { AdminSsh } from './admin-ssh.ts';
-import { type ConfigFile, writeConfigFile } from './config-file.ts';
+import { type ConfigFile, readNewCluster, writeConfigFile } from './config-file.ts';
 import { type Dialog, printFailures } from './dialog.ts';
 import { appendLines, createFile, createKey, formatPath } from './local-files.ts';
 import type { InitOptions } from './options.ts';
 import { type Plan, planConfig, planSshConfig } from './plan.ts';
 import { isServiceRunning } from './running-service.ts';
+import { findLoginError } from './service-route.ts';
 import { prepareScripts, setUpMembers } from './set-up-members.ts';
 
 export interface Session {
@@ -53,6 +55,12 @@ export async function applyPlan(session: Session, plan: Plan): Promise<number> {
   dialog.print('');
   const setup = setsUpMembers ? await setUpMembers(dialog, plan.members, scripts.value) : null;
   const client = setup?.needsCertificate === true ? 'openssh' : plan.client;
+  const isNewToService = file.serviceOwner !== null && target.configured === null;
+  const problem = isNewToService && setup !== null ? await findServiceLoginProblem({ ...plan, client }) : null;
+  if (problem !== null) {
+    printFailures(dialog, setup?.failures ?? []);
+    return reportIncomplete(problem);
+  }
   const written = writeFiles(dialog, { ...plan, client }, setup?.succeeded ?? []);
   if (!written.ok) return reportIncomplete(written.error);
   if (setup === null) {
@@ -61,6 +69,19 @@ export async function applyPlan(session: Session, plan: Plan): Promise<number> {
   }
   if (!(await reloadIfRunning(dialog, file))) return INCOMPLETE_EXIT;
   return checkSetup(session, plan, setup.failures);
+}
+
+/** The service would alert people about a cluster that it cannot reach. */
+async function findServiceLoginProblem(plan: Plan): Promise<Hint | null> {
+  const { file, target, jump } = plan;
+  const config = planConfig(plan, []);
+  const cluster = config.ok ? readNewCluster(file.path, config.value.text, target.name) : config;
+  if (!cluster.ok) return cluster.error;
+  const error = await findLoginError(cluster.value);
+  if (error === null) return null;
+  const keys = derivePublicKeys(target.keyPath);
+  if (!keys.ok) return keys.error;
+  return SERVICE_ROUTE_ERRORS.loginFailed({ cluster: target.name, error, jump, publicKey: keys.value.join() });
 }
 
 /** clusters.yaml is last, so that everything that it names exists. */
@@ -102,7 +123,7 @@ async function checkSetup(session: Session, plan: Plan, failures: readonly Hint[
   dialog.print('', INIT_MESSAGES.running(formatCommand(`status ${target.name}`)));
   await runStatus({ ...paths, cluster: target.name });
   const usesProxy = target.configured === null && plan.members.some(({ route }) => route?.proxy);
-  if (usesProxy) dialog.print('', INIT_MESSAGES.proxyNote());
+  if (usesProxy && file.serviceOwner === null) dialog.print('', INIT_MESSAGES.proxyNote());
   printFailures(dialog, failures);
   if (failures.length > 0) {
     dialog.print('', INIT_MESSAGES.incomplete(failures.length, plan.members.length, session.command));

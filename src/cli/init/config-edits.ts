@@ -16,6 +16,7 @@ export interface NewCluster {
   readonly name: string;
   readonly members: readonly RoutedMember[];
   readonly client: SshClient;
+  readonly jump: string | null;
   readonly access: InstalledAccess;
   readonly user: string;
   /** The paths as they are written into the file. */
@@ -24,13 +25,15 @@ export interface NewCluster {
   readonly sshConfig: string | null;
 }
 
-export function addCluster({ name, members, client, access, user, key, knownHosts, sshConfig }: NewCluster): YamlEdit {
+export function addCluster(cluster: NewCluster): YamlEdit {
+  const { name, members, client, jump, access, user, key, knownHosts, sshConfig } = cluster;
   return set(['clusters', name], {
     members: members.map((member) => toMemberEntry(member, client)),
     ssh: {
       access,
       ...(client === 'openssh' && { client }),
       ...(sshConfig !== null && { config: sshConfig }),
+      ...(jump !== null && { jump }),
       user,
       key,
       knownHosts,

@@ -5,14 +5,14 @@ import { resolve } from 'node:path';
 import { getDefaultClustersPath } from '../../config/clusters-path.ts';
 import { nodeFiles, type Owner } from '../../config/files.ts';
 import { CONFIG_FILE_ERRORS } from '../../config/messages/files.ts';
-import { readClusters } from '../../config/read-clusters.ts';
+import { type ClustersResult, readClusters } from '../../config/read-clusters.ts';
 import { createYaml, type EditedYaml, editYaml, type YamlEdit } from '../../config/yaml-edit.ts';
 import { err, ok, type Result } from '../../domain/common/result.ts';
 import { decodeText } from '../../domain/common/text-file.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import { CONFIG_COMMENTS, CONFIG_ERRORS } from '../../messages/cli/init.ts';
 import type { Hint } from '../../text/hint.ts';
-import { locate, openWithoutClusters, readConfigured } from '../shared/setup.ts';
+import { locate, openWithoutClusters, readConfigured, selectCluster } from '../shared/setup.ts';
 import { reportUsageError } from '../shared/usage-error.ts';
 import { createFile, findWriteProblem, replaceFile } from './local-files.ts';
 import { usesServiceConfig } from './sudo.ts';
@@ -71,10 +71,21 @@ export function editConfig(file: ConfigFile, edits: readonly YamlEdit[]): Result
 function findTextProblem(path: string, text: string): Hint | null {
   // Other encodings are accepted in comments, but such a comment would not survive.
   if (text.includes('\ufffd')) return CONFIG_FILE_ERRORS.encoding(path);
-  const machine = { files: nodeFiles, home: homedir(), agentSocket: null };
-  const { problems } = readClusters({ file: path, path }, text, machine);
+  const { problems } = parseClusters(path, text);
   const error = problems.find(({ severity, where }) => severity === 'error' && !where.includes('.ssh.'));
   return error === undefined ? null : CONFIG_ERRORS.invalid(path, error);
+}
+
+/** Reads a cluster from the new text of the file, once the files that it names exist. */
+export function readNewCluster(path: string, text: string, name: string): Result<ClusterConfig, Hint> {
+  const { clusters, problems } = parseClusters(path, text);
+  const error = problems.find(({ severity }) => severity === 'error');
+  if (error !== undefined) return err(CONFIG_ERRORS.invalid(path, error));
+  return selectCluster(clusters, name, (other) => `lockstep init --name ${other}`);
+}
+
+function parseClusters(path: string, text: string): ClustersResult {
+  return readClusters({ file: path, path }, text, { files: nodeFiles, home: homedir(), agentSocket: null });
 }
 
 export function writeConfigFile({ path, existing }: ConfigFile, text: string): Result<null, Hint> {

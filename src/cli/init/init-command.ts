@@ -25,6 +25,7 @@ import { type Plan, planConfig, planSshConfig } from './plan.ts';
 import { askLogin, askQuestions } from './questions.ts';
 import { chooseSshConfig, listMemberRoutes, resolveRoute, type Route } from './routes.ts';
 import { isServiceRunning } from './running-service.ts';
+import { chooseServiceJump } from './service-route.ts';
 import { needsSudo, repeatWithSudo } from './sudo.ts';
 import { buildTarget, chooseConfiguredCluster, findClusterOfSeed, findDuplicate, type Target } from './target.ts';
 import { parseTeam, type Team } from './team.ts';
@@ -117,13 +118,16 @@ async function makePlan(session: Session, file: ConfigFile, start: Start): Promi
   const knownHostsLines = hostKeys.listLines();
   const duplicate = configured === null ? findDuplicate(file.existing?.clusters ?? [], members, knownHostsLines) : null;
   if (duplicate !== null) return err(TARGET_ERRORS.duplicate(formatPath(file.path), duplicate.name));
+  const routes = members.flatMap(({ route }) => route ?? []);
+  const jump = configured === null && file.serviceOwner !== null ? chooseServiceJump(routes) : ok(null);
+  if (!jump.ok) return jump;
   const client = configured?.ssh.client ?? (await chooseClient(members, knownHostsLines));
   const answers = await askQuestions(dialog, { team: start.team, access: options.access }, options, target);
   const access = answers.access.access ?? target.access;
   const requested = { options: answers.access, access, addedGroups: options.addedGroups };
   const policies = await chooseMemberPolicies(members, requested);
-  const adminSshConfig = options.login.sshConfig;
-  return ok({ file, target, members, policies, access, team: answers.team, knownHostsLines, client, adminSshConfig });
+  const connection = { knownHostsLines, client, adminSshConfig: options.login.sshConfig, jump: jump.value };
+  return ok({ file, target, members, policies, access, team: answers.team, ...connection });
 }
 
 /** Fails if clusters.yaml cannot be changed as planned. */

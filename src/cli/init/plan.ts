@@ -24,6 +24,8 @@ export interface Plan {
   readonly client: SshClient;
   /** The OpenSSH configuration that the administrator named. */
   readonly adminSshConfig: string | null;
+  /** The value of `ssh.jump` for a cluster that is added to the service. */
+  readonly jump: string | null;
 }
 
 interface NewFile {
@@ -32,9 +34,10 @@ interface NewFile {
 }
 
 /** Returns the OpenSSH configuration that a new cluster's routes need, or null. */
-export function planSshConfig({ file, target, members, adminSshConfig }: Plan): NewFile | null {
+export function planSshConfig(plan: Plan): NewFile | null {
+  const { file, target, adminSshConfig } = plan;
   if (target.configured !== null) return null;
-  const routes = listRouted(members).map(({ route }) => route);
+  const routes = listRouted(plan).map(({ route }) => route);
   const text = renderSshConfig(routes, adminSshConfig);
   return text === null ? null : { path: join(dirname(file.path), `${target.name}.ssh_config`), text };
 }
@@ -46,22 +49,22 @@ export function planConfig(plan: Plan, setUp: readonly string[]): Result<EditedY
 
 /** A new cluster's paths are relative, so that its files can be copied together. */
 function listClusterEdits(plan: Plan, setUp: readonly string[]): readonly YamlEdit[] {
-  const { target, members, access, client } = plan;
+  const { file, target, members, access, client, jump } = plan;
   const { name, configured, user } = target;
   if (configured === null) {
     const own = planSshConfig(plan);
-    const inherited = client === 'openssh' ? plan.adminSshConfig : null;
+    const inherited = client === 'openssh' && file.serviceOwner === null ? plan.adminSshConfig : null;
     const paths = {
       key: basename(target.keyPath),
       knownHosts: basename(target.knownHostsPath),
       sshConfig: own === null ? inherited : basename(own.path),
     };
-    return [addCluster({ name, members: listRouted(members), client, access, user, ...paths })];
+    return [addCluster({ name, members: listRouted(plan), client, jump, access, user, ...paths })];
   }
   const hasOtherUser = configured.members.some((member) => findLoginUser({ member, ssh: configured.ssh }) !== user);
   // The old user works on all members, and the new one would not.
   if (hasOtherUser && setUp.length < members.length) return [];
-  const routed = listRouted(members).filter((member) => setUp.includes(member.name));
+  const routed = listRouted(plan).filter((member) => setUp.includes(member.name));
   const listed = members.map((member) => member.name);
   return [
     ...changeAccess(configured, access),
@@ -70,6 +73,10 @@ function listClusterEdits(plan: Plan, setUp: readonly string[]): readonly YamlEd
   ];
 }
 
-function listRouted(members: readonly DiscoveredMember[]): readonly RoutedMember[] {
-  return members.flatMap(({ name, route }) => (route === null ? [] : [{ name, route }]));
+/** A service without an OpenSSH configuration of its own knows no aliases, and passes only the hosts in `ssh.jump`. */
+function listRouted({ file, target, members }: Plan): readonly RoutedMember[] {
+  const keepsProxies = file.serviceOwner === null || target.configured?.ssh.configPath !== undefined;
+  return members.flatMap(({ name, route }) =>
+    route === null ? [] : [{ name, route: keepsProxies ? route : { ...route, proxy: null } }],
+  );
 }

@@ -156,7 +156,7 @@ function refuseChange(): never {
   throw new Error('a query cannot control runs');
 }
 
-const SILENT_LOG: Log = {
+export const SILENT_LOG: Log = {
   debug: () => undefined,
   info: () => undefined,
   warn: () => undefined,

@@ -114,6 +114,28 @@ export const CONFIG_ERRORS = {
   }),
 } as const;
 
+interface FailedLogin {
+  readonly cluster: string;
+  readonly error: string;
+  /** The jump hosts as `ssh.jump` lists them. */
+  readonly jump: string | null;
+  readonly publicKey: string;
+}
+
+export const SERVICE_ROUTE_ERRORS = {
+  unsupported: (setting: string): Hint => ({
+    text: `Your SSH configuration reaches this cluster with ${setting}, which the service does not have. Nothing was changed.`,
+    next: 'Name one route to all members with --jump USER@HOST, or add the cluster by hand (see "Jump hosts" in docs/deployment.md).',
+  }),
+  loginFailed: ({ cluster, error, jump, publicKey }: FailedLogin): Hint => ({
+    text: `The service could not log in to any member, so ${cluster} was not added to it: ${error}`,
+    next:
+      jump === null
+        ? 'Fix the cause, and run the same command again.'
+        : `Add this line to ~/.ssh/authorized_keys of ${listAll(jump.split(','))}, and run the same command again: restrict,port-forwarding,command="false" ${publicKey}`,
+  }),
+} as const;
+
 interface PlanSummary {
   readonly name: string;
   readonly newFiles: readonly string[];

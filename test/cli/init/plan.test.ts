@@ -36,7 +36,7 @@ function plan(yaml: string | null, args: readonly string[], hosts: object = HOST
   }));
   const team = parseTeam(options, target.knownPeople).value;
   return planConfig(
-    { file, target, members, team, access: target.access, client: 'node-ssh', adminSshConfig: null },
+    { file, target, members, team, access: target.access, client: 'node-ssh', adminSshConfig: null, jump: null },
     setUp,
   );
 }

@@ -5,8 +5,13 @@
  * @covers deploy/*.service src/config/locations.ts src/config/system-service.ts src/cli/shared src/cli/records
  */
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
-import { type IsolatedSystem, startIsolatedSystem } from '../../support/installation/own-system.ts';
-import { CLI, ensureBuilt, ROOT } from '../../support/runner/build.ts';
+import {
+  CHECKOUT,
+  INSTALL_CHECKOUT,
+  type IsolatedSystem,
+  startIsolatedSystem,
+} from '../../support/installation/own-system.ts';
+import { ensureBuilt } from '../../support/runner/build.ts';
 
 const LOGINS = ['ada', 'ben'];
 let system: IsolatedSystem;
@@ -25,11 +30,10 @@ const listForeignFiles = (directory: string): string => runShell(`find ${directo
 beforeAll(async () => {
   ensureBuilt();
   system = await startIsolatedSystem();
-  runShell(`printf '#!/bin/sh\\nexec ${process.execPath} ${CLI} "$@"\\n' > /usr/local/bin/lockstep
-chmod 755 /usr/local/bin/lockstep
+  runShell(`${INSTALL_CHECKOUT}
 useradd --system --user-group lockstep
 install -d -m 0750 -g lockstep /etc/lockstep
-cp ${ROOT}deploy/lockstep.service /etc/systemd/system/
+cp ${CHECKOUT}/deploy/lockstep.service /etc/systemd/system/
 mkdir /etc/systemd/system/lockstep.service.d`);
   system.execInBackground('lockstep rehearsal --scenario healthy --dir /srv/members');
   await vi.waitFor(() => runShell('test -e /srv/members/rehearsal.json'), { timeout: 300_000, interval: 500 });

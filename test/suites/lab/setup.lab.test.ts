@@ -5,8 +5,8 @@
  */
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { type Cleanup, closeAll, SLACK } from '../../support/e2e/chat-world.ts';
+import { INSTALL_CHECKOUT } from '../../support/installation/own-system.ts';
 import { type ServiceHost, startServiceHost } from '../../support/lab/service-host.ts';
-import { CLI } from '../../support/runner/build.ts';
 import type { Answer } from '../../support/system/run-command.ts';
 import { type Lab, startLab } from '../../tools/lab/lab.ts';
 import { reachScenario } from '../../tools/lab/scenarios.ts';
@@ -25,7 +25,7 @@ beforeAll(async () => {
   lab = await startLab();
   cleanup.push(() => lab.down());
   host = await startServiceHost(lab, cleanup);
-  asRoot(`printf '#!/bin/sh\\nexec ${process.execPath} ${CLI} "$@"\\n' | install /dev/stdin /usr/local/bin/lockstep`);
+  asRoot(INSTALL_CHECKOUT);
 });
 
 afterAll(() => closeAll(cleanup));
@@ -104,7 +104,8 @@ test("a second run restarts nothing, and keeps the service's own edits", async (
   );
   asRoot("sed -i '/^  prod:/r /tmp/watch' /etc/lockstep/clusters.yaml; systemctl reload lockstep");
   expect(await asAda(INSTALL_SERVICE)).toMatch(/config-kept.*\nunchanged\n$/s);
-  expect(await asAda(`rm -r ~/lockstep; cd; ${INSTALL_SERVICE}`)).toMatch(/\nunchanged\n$/);
+  const otherProgram = "cd; echo 'LOCKSTEP_WEBHOOK_URL=http://127.0.0.1:1/other' > .env";
+  expect(await asAda(`rm -r ~/lockstep; ${otherProgram}; ${INSTALL_SERVICE}; rm .env`)).toMatch(/\nunchanged\n$/);
   expect(readPid()).toBe(pid);
 });
 
@@ -138,5 +139,25 @@ test('an outage alerts the people, and one of them approves its repair', async (
   host.slack.click(SLACK.ada, alert, 'Plan recovery');
   host.slack.click(SLACK.ben, await awaitCard('"Approve"'), 'Approve');
   await expect.poll(() => allDaemonsReady(lab, MEMBERS), PATIENTLY).toBe(true);
+  await expect.poll(() => asAda('sudo lockstep runs'), PATIENTLY).toContain('succeeded');
   expect(host.slack.violations).toEqual([]);
+});
+
+test('a cluster behind a jump host is added once the service can pass that host with its own key', async () => {
+  const other = `{members: [{name: x, host: 127.0.0.1}], ssh: {user: x, key: prod.key, knownHosts: prod.known_hosts}}`;
+  asRoot(`echo 'clusters: {other: ${other}}' > /etc/lockstep/clusters.yaml; lockstep config reload`);
+  const [first, , gate] = lab.members.map((member) => member.host);
+  const aliases = `Host lxd1\\n HostName ${first}\\n ProxyJump gate\\nHost gate\\n HostName ${gate}\\n User admin\\n`;
+  await asAda(`mkdir -p .ssh; printf '${aliases}' > .ssh/config; chmod 600 .ssh/config`);
+  const init = `lockstep init admin@lxd1 --name edge --channel ${SLACK.channel} --yes --accept-new-host-keys`;
+
+  const refused = await asAda(init, [], 1);
+  expect(refused).toContain(`authorized_keys of admin@${gate}`);
+  expect(asRoot('cat /etc/lockstep/clusters.yaml')).not.toContain('edge');
+
+  const [line] = /restrict,port-forwarding.*/.exec(refused);
+  await lab.must('m3', `echo '${line.trim()}' >> /home/admin/.ssh/authorized_keys`);
+  await asAda(init);
+  host.slack.command(SLACK.ada, SLACK.channel, 'status edge');
+  await awaitCard('edge: healthy');
 });

@@ -1,16 +1,16 @@
 #!/bin/sh
-# own-system.sh FOLDER: boots an overlay copy of the host with systemd as init and only a loopback network. Requires root. All changes
-# are kept in memory and discarded when this process exits. FOLDER must be empty and remains empty on the host.
+# own-system.sh FOLDER CHECKOUT NODE: boots an overlay copy of the host with systemd as init and only a loopback network. Requires root.
+# All changes are kept in memory and discarded when this process exits. FOLDER must be empty and remains empty on the host.
 set -eu
-folder=$1
-if [ "${2:-}" != inside ]; then
+folder=$1 checkout=$2 node=$3
+if [ "${4:-}" != inside ]; then
   # systemd requires its own cgroup for the services it starts.
   groups=/sys/fs/cgroup
   [ ! -d $groups/unified ] || groups=$groups/unified
   group=$groups/$(basename "$folder")
   mkdir "$group"
   echo $$ > "$group/cgroup.procs"
-  exec unshare --mount --pid --uts --ipc --cgroup --net --fork --kill-child --propagation private "$0" "$folder" inside
+  exec unshare --mount --pid --uts --ipc --cgroup --net --fork --kill-child --propagation private "$0" "$@" inside
 fi
 
 mount -t tmpfs -o mode=755 tmpfs "$folder"
@@ -31,6 +31,12 @@ ln -s pts/ptmx dev/ptmx
 ln -s /proc/self/fd dev/fd
 mount -t tmpfs -o mode=755 tmpfs run
 mount -t tmpfs -o mode=1777 tmpfs tmp
+
+# The originals may be in /tmp or in a home directory, which the service cannot see.
+mkdir -p opt/test/checkout
+touch opt/test/node
+mount --bind -o ro "$checkout" opt/test/checkout
+mount --bind -o ro "$node" opt/test/node
 
 # Do not start the host's services, or any unit that would touch its hardware or kernel.
 rm -rf etc/systemd/system/*.wants

@@ -7,11 +7,18 @@ import { existsSync, readFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
+import { ROOT } from '../runner/build.ts';
 import { type Answer, type CommandResult, runCommand } from '../system/run-command.ts';
 import { makeTemporaryDirectory } from '../system/temporary-directory.ts';
 
 const SCRIPT = fileURLToPath(new URL('own-system.sh', import.meta.url));
 const START_TIMEOUT_MS = 60_000;
+
+/** Where the isolated system has this checkout, read-only. */
+export const CHECKOUT = '/opt/test/checkout';
+/** A shell command that installs `lockstep` from this checkout, for the Node.js that runs the tests. */
+export const INSTALL_CHECKOUT = `printf '#!/bin/sh\\nexec /opt/test/node ${CHECKOUT}/dist/src/cli.js "$@"\\n' |
+  install /dev/stdin /usr/local/bin/lockstep`;
 
 export interface IsolatedSystem {
   /** Translates a path in the isolated system to the path under which the host can access it. */
@@ -29,7 +36,7 @@ export interface IsolatedSystem {
 
 export async function startIsolatedSystem(): Promise<IsolatedSystem> {
   const folder = makeTemporaryDirectory('lockstep-system-');
-  const outer = spawn(SCRIPT, [folder.path], { stdio: ['ignore', 'inherit', 'inherit'] });
+  const outer = spawn(SCRIPT, [folder.path, ROOT, process.execPath], { stdio: ['ignore', 'inherit', 'inherit'] });
   const ended = new Promise<void>((resolve) => outer.once('close', () => resolve()));
   const { pid } = outer;
   const getInitPid = (): string => readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').trim();
