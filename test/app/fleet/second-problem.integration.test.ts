@@ -41,13 +41,15 @@ test('a repair of one member leaves the incident of a dead host red, and the rep
   expect(report).toMatch(/^# prod: m2 is down \(lasted about 1 h 59 min\)\n/);
   expect(report).toMatch(/Severity: critical \(at first major\)/);
   expect(readRows(report, 'Problems')).toEqual([
-    expect.stringMatching(/^\| m2 is down \|.*about 1 h 59 min \| Went away/),
+    expect.stringMatching(/^\| m2 is down \|.*\| 1 h 58 min to 2 h \| Went away/),
     expect.stringMatching(/m1.*\| Starting LXD/),
   ]);
   expect(readRows(report, 'Instance downtime')[0]).toMatch(/^\| db2, web2 \| Were down \| 1 h 58 min to 1 h 59 min/);
   expect(report).toMatch(/At least one member was .* for 1 h 58 min to 2 h/);
-  expect(report).toContain('db2 and web2 were down for about 1 h 59 min. The cluster API was down for about 4 min.');
-  expect(report).toContain('web3 kept running but could not be managed for about 4 min.');
+  expect(report).toContain(
+    'db2 and web2 were down for about 1 h 59 min. The cluster API was down for about 4 to 5 min.',
+  );
+  expect(report).toContain('web3 kept running but could not be managed for about 3 to 5 min.');
   expect(report).toMatch(/\| \S+ to 04:30 \| LXD has failed on m1 \(ended by starting LXD on m1\) \|/);
   expect(report).toMatch(/\| \S+ to 04:30 \| The cluster has no quorum \|/);
   expect(report).toMatch(/\| \S+ to 06:06 \| m2 is down \|/);
@@ -148,7 +150,7 @@ test('a report does not count an older problem of another member', async () => {
   await team.watch();
   const report = await team.readReport((await team.listIncidents())[0]);
   expect(report).toMatch(
-    /Impact\n\nm3 was out of service for about [45] min\. Monitoring saw no.*to repair:\*\* [456] min/s,
+    /Impact\n\nm3 was out of service for about 4 to 6 min\. Monitoring saw no.*to repair:\*\* [456] min/s,
   );
 });
 
