@@ -95,7 +95,7 @@ function getRemedies(pkg: Packaging): Readonly<Record<string, StepRemedy>> {
     'updates-conflict': STAGE_AGAIN,
     'updates-failed': {
       fix: 'fix the cause',
-      alternative: 'If a DKMS module does not build, update or remove its package, and not the kernel.',
+      alternative: 'For DKMS, fix the module, not the kernel.',
     },
     'updates-gone': STAGE_AGAIN,
     'updates-interrupted': { alternative: 'That finishes the installation.' },
