@@ -23,6 +23,7 @@ import { reportRunningTimers } from './lease/upgrade-timers.ts';
 import { admitAndExecuteRun, executeRun } from './lifecycle.ts';
 import { createRetryingStore } from './retrying-store.ts';
 import type { RunContext } from './run-context.ts';
+import { reportUnreadInstances } from '../domain/run/instance-outcome.ts';
 import { listPreparedMembers, listUnrevertedChanges } from '../domain/run/unreverted-changes.ts';
 
 const MIN_STORE_RETRY_MS = 300_000;
@@ -272,6 +273,7 @@ async function stopUnconfiguredRun(deps: RunnerDeps, run: Run): Promise<Run> {
   const journal = createJournal(deps, run);
   const explanation: readonly RunEvent[] = [
     { code: 'not-configured', cluster: run.cluster },
+    ...reportUnreadInstances(run),
     ...reportRunningTimers(listPreparedMembers(run)),
     ...listUnrevertedChanges(run, { isEnding: false }),
   ];

@@ -1,7 +1,11 @@
 /** The comparison of a run's plan with what the members show, and how the run's card states it. */
 import { describe, expect, test } from 'vitest';
 import { runData, runMessage } from '../../src/chat/views/run.ts';
-import { compareInstances, listInterruptedInstances } from '../../src/domain/run/instance-outcome.ts';
+import {
+  compareInstances,
+  listInterruptedInstances,
+  reportUnreadInstances,
+} from '../../src/domain/run/instance-outcome.ts';
 import { formatInstanceFate } from '../../src/messages/impact.ts';
 import { formatInstanceOutcome } from '../../src/messages/runs/verification.ts';
 import { aRun } from '../support/contract/store-fixtures.ts';
@@ -29,8 +33,8 @@ function reboot(fate: object, guests: readonly object[] = []) {
   return buildRun('reboot', { hosts: [{ member: 'm2', fates: [{ ...WEB, fate }], guests }] });
 }
 
-function restore(how: string) {
-  return buildRun('restore', { returning: [{ ...WEB, from: 'm1', how }], starting: [] });
+function restore(how: string, step?: object) {
+  return buildRun('restore', { returning: [{ ...WEB, from: 'm1', how }], starting: [] }, step);
 }
 
 function remove(after: string) {
@@ -54,9 +58,11 @@ function observe(recorded: string | null, running: string | null, { unreachable 
   return buildObservation({ members });
 }
 
+const pauseUnread = (run) => ({ ...run, state: 'paused', explanation: reportUnreadInstances(run) });
+
 test('wants an instance with an unknown fate to run only if it ran before', () => {
   const listWanted = (isRunning: boolean) =>
-    listInterruptedInstances({ ...evacuate({ kind: 'unknown', isRunning }), state: 'paused' });
+    listInterruptedInstances(pauseUnread(evacuate({ kind: 'unknown', isRunning })));
   expect([listWanted(true), listWanted(false)]).toEqual([['shop_web'], []]);
 });
 
@@ -65,18 +71,24 @@ test.for([
   ['was stopped then', {}, observe('m1', null), ['shop_web']],
   ['could not be read then', {}, observe('m1', 'm1', { unreachable: 'm1' }), ['shop_web']],
   ['may still have been moving', { state: 'unknown' }, observe('m1', 'm1'), ['shop_web']],
-])('an abort is blamed only for what it may have stopped: an instance that %s', ([, step, seen, names]) => {
-  const run = evacuate(LIVE, step);
-  const explanation = [{ code: 'aborted', by: 'alice', when: 'under-way' }, ...compareInstances(run, seen)];
-  expect(listInterruptedInstances({ ...run, state: 'aborted', explanation })).toEqual(names);
+])('a halted run is blamed only for what it may have stopped: an instance that %s', ([, step, seen, names]) => {
+  const run = { ...evacuate(LIVE, step), explanation: compareInstances(evacuate(LIVE, step), seen) };
+  for (const state of ['paused', 'aborted']) expect(listInterruptedInstances({ ...run, state })).toEqual(names);
+});
+
+test('a halt without a probe is not blamed for an instance that a finished restore has seen running', () => {
+  const listBlamed = (step: object) => listInterruptedInstances(pauseUnread(restore('live', step)));
+  expect(listBlamed({})).toEqual([]);
+  expect(listBlamed({ takenBy: 'alice' })).toEqual(['shop_web']);
+  expect(listBlamed({ state: 'unknown' })).toEqual(['shop_web']);
 });
 
 test('does not want an instance to run that a user stopped between the plan and the run', () => {
-  const paused = { ...reboot(LIVE), state: 'paused' };
+  const paused = pauseUnread(reboot(LIVE));
   expect(listInterruptedInstances(paused, { instances: [{ name: 'shop_web' }] })).toEqual(['shop_web']);
   expect(listInterruptedInstances(paused, { instances: [] })).toEqual([]);
   expect(compareInstances(paused, observe('m2', null), { instances: [] })).toEqual([]);
-  expect(listInterruptedInstances({ ...restore('restarted'), state: 'paused' }, { instances: [] })).toEqual([
+  expect(listInterruptedInstances(pauseUnread(restore('restarted', { state: 'unknown' })), { instances: [] })).toEqual([
     'shop_web',
   ]);
 });
@@ -221,8 +233,8 @@ test('nothing is claimed while the daemon may still be moving instances', () => 
 });
 
 test('status does not advise starting an instance that a paused rescue has left stopped', () => {
-  expect(listInterruptedInstances({ ...remove('started'), state: 'paused' })).toEqual([]);
-  expect(listInterruptedInstances({ ...restore('live'), state: 'paused' })).toEqual(['shop_web']);
+  expect(listInterruptedInstances(pauseUnread(remove('started')))).toEqual([]);
+  expect(listInterruptedInstances(pauseUnread(restore('live', { state: 'unknown' })))).toEqual(['shop_web']);
 });
 
 test('the result of a removal does not claim a rescue that the members contradict', () => {

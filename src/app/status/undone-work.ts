@@ -13,7 +13,7 @@ import { listInterruptedInstances } from '../../domain/run/instance-outcome.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { isSettledBy, listUndoneChanges } from '../../domain/run/undone-work.ts';
 import { MINUTE_MS } from '../../domain/time/units.ts';
-import { loadRunStart } from '../../engine/admission/start-record.ts';
+import { loadExpectedInstances } from '../../engine/execution/stored-interruptions.ts';
 import { META_KEYS } from '../../ports/meta-keys.ts';
 import { isTransientStoreError } from '../../ports/store.ts';
 import type { AppDeps } from '../context/deps.ts';
@@ -107,7 +107,7 @@ function forgetDone(record: UndoneRecord, observation: ClusterObservation): Undo
 /** Most runs move no instance, so their start record is not loaded. */
 async function loadInterrupted({ store }: Deps, run: Run): Promise<NonNullable<ClusterObservation['interrupted']>> {
   if (listInterruptedInstances(run).length === 0) return [];
-  return listInterruptedInstances(run, await loadRunStart(store, run)).map((name) => ({ name, run: run.id }));
+  return listInterruptedInstances(run, await loadExpectedInstances(store, run)).map((name) => ({ name, run: run.id }));
 }
 
 function toChangeKey(work: UndoneWork): string {

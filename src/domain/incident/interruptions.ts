@@ -32,6 +32,8 @@ export interface Interruptions {
   /** As of the last probe that read their host. */
   readonly running: readonly Process[];
   readonly instances: readonly OwnedInstance[];
+  /** The instances that users have stopped during the run, and that have not run since. */
+  readonly stoppedByUsers: readonly string[];
 }
 
 export function movesInstances({ stages }: Plan): boolean {
@@ -73,7 +75,17 @@ export function advanceInterruptions(before: Interruptions, run: Run, observatio
     endInterruption(each, survey, before.probedAt),
   );
   const running = [...survey.copies.values()].flat().map(({ name, member, pid }) => ({ name, member, pid }));
-  return { probedAt: observation.startedAt, running: [...unread, ...running], instances };
+  const uninterrupted = before.running.filter(({ name }) => !stoppedNames.has(name));
+  const stoppedByUsers = [...before.stoppedByUsers, ...listUserStops(uninterrupted, survey)].filter(
+    (name) => !survey.copies.has(name),
+  );
+  return { probedAt: observation.startedAt, running: [...unread, ...running], instances, stoppedByUsers };
+}
+
+/** A step that has failed may have stopped an instance without naming it. */
+function listUserStops(processes: readonly Process[], { steps, read, placement }: Survey): readonly string[] {
+  if (steps.some(({ record }) => record.state !== 'done' || record.takenBy !== undefined)) return [];
+  return processes.flatMap(({ name, member }) => (read.has(member) && placement.stopped?.has(name) ? name : []));
 }
 
 function findStop(process: Process, survey: Survey): AffectedInstance | null {

@@ -13,34 +13,43 @@ import type { SkipReason } from '../timeline/run-details.ts';
 import { listMovedInstances } from './host-progress.ts';
 import { readHostResult } from './host-results.ts';
 import { isEnded, type Run } from './run.ts';
-import { listAffectedMembers, listRunSteps } from './steps.ts';
+import { listAffectedMembers, listRunSteps, type RunStep } from './steps.ts';
 
 type Members = readonly string[];
 /** `isWanted`: it ran before or is to be started. `on` is empty if the plan promises nothing. */
 type Planned = InstanceRef & { readonly isWanted: boolean; readonly isRunning: boolean; readonly on: Members };
 
-/** The process names of the instances that ran when the run started, if they were saved. */
+/** The process names of the instances that ran when the run started and that no user has stopped, if they were saved. */
 interface RunningAtStart {
   readonly instances?: readonly { readonly name: string }[];
 }
 
-/** Returns the process names of the instances that an evacuation or restore may have stopped before the run halted. */
+/**
+ * Returns the process names of the instances that an evacuation or restore may have stopped before the run halted. Every
+ * halt reads the members, or records that it could not. A later stop is not the run's.
+ */
 export function listInterruptedInstances(run: Run, start: RunningAtStart = {}): readonly string[] {
   const isHalted = run.state === 'paused' || (isEnded(run.state) && run.state !== 'succeeded');
   const planned = isHalted && run.strategy !== 'remove' ? listPlanned(run, start, []) : [];
-  const wanted = planned.filter(({ isWanted }) => isWanted).map(toProcessName);
-  const stopped = findStoppedAtHalt(run);
-  return stopped === null ? wanted : wanted.filter((name) => stopped.includes(name));
+  const outcome = findInstanceOutcome(run);
+  const isUncertain = hasUnknownOutcome(run) || (outcome !== undefined && outcome.unread.length > 0);
+  const restored: Members = memberNames(listRunSteps(run).filter(isFinishedRestore));
+  const isBack = ({ on }: Planned): boolean => on.length > 0 && on.every((member) => restored.includes(member));
+  return planned
+    .filter(({ isWanted }) => isWanted)
+    .filter((one) => outcome?.stopped.includes(toProcessName(one)) === true || (isUncertain && !isBack(one)))
+    .map(toProcessName);
 }
 
-/** Returns the instances that were stopped when the run halted, or null if that is unknown. A later stop is not the run's. */
-function findStoppedAtHalt(run: Run): readonly string[] | null {
-  if (hasUnknownOutcome(run)) return null;
-  const outcome = findInstanceOutcome(run);
-  if (outcome !== undefined) return outcome.unread.length === 0 ? outcome.stopped : null;
-  // Such an abort always reads the members, and records nothing if all is well.
-  const wasRead = run.explanation?.some((event) => event.code === 'aborted' && event.when === 'under-way') === true;
-  return wasRead ? [] : null;
+/** Such a step has seen the member's instances run. */
+function isFinishedRestore({ call, record }: RunStep): boolean {
+  return call.kind === 'restore' && record.state === 'done' && record.takenBy === undefined;
+}
+
+/** Stands in for `compareInstances` if a run halts without a probe. */
+export function reportUnreadInstances(run: Run): readonly RunEvent<'instances'>[] {
+  const unread = [...new Set(listAffectedMembers(run, ...MOVING_STEPS))];
+  return unread.length === 0 ? [] : [{ code: 'instances', differing: [], stopped: [], unread }];
 }
 
 const MOVING_STEPS = ['evacuate', 'restore', 'rescue-instances'] as const;

@@ -16,11 +16,10 @@ import { readLeaseNotice } from '../lease/run-lease.ts';
 import { stopTimers } from '../lease/upgrade-timers.ts';
 import type { AdmissionDenial, RunOutcome } from '../outcome.ts';
 import { reprobeCluster } from '../reprobe.ts';
-import { loadRunStart } from '../admission/start-record.ts';
 import type { RunContext } from '../run-context.ts';
 import { removeOwnPatch, releaseMembers } from './clean-up.ts';
 import { completeVerifiedRun } from './complete-verified.ts';
-import { recordInterruptions } from '../execution/stored-interruptions.ts';
+import { loadExpectedInstances, recordInterruptions } from '../execution/stored-interruptions.ts';
 
 export async function finishRun(context: RunContext, outcome: RunOutcome): Promise<Run> {
   switch (outcome.kind) {
@@ -86,8 +85,8 @@ async function inspectInstances(context: RunContext, run: Run): Promise<readonly
   if (!['evacuate', 'restore', 'reboot', 'update-hosts', 'remove'].includes(run.strategy)) return [[]];
   const { observation, diagnosis } = await reprobeCluster(context);
   await recordInterruptions(context.deps.store, run, observation);
-  const start = await loadRunStart(context.deps.store, run);
-  const instances = [...compareInstances(run, observation, start), ...reportMovedInstances(run, observation)];
+  const expected = await loadExpectedInstances(context.deps.store, run);
+  const instances = [...compareInstances(run, observation, expected), ...reportMovedInstances(run, observation)];
   const hasCopy = diagnosis.findings.some((one) => risksSecondCopy(one) || one.kind === 'instance-unverified');
   return hasCopy ? [instances, { code: 'explain', cluster: run.cluster }] : [instances];
 }

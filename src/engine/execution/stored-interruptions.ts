@@ -1,4 +1,4 @@
-/** Stores which instances a run has interrupted, for its report. */
+/** Stores which instances a run has interrupted, and which users have stopped meanwhile. */
 import * as z from 'zod';
 import { IMPACT_GROUPS } from '../../domain/cluster/impact.ts';
 import { parseJson } from '../../domain/common/json.ts';
@@ -7,7 +7,7 @@ import { advanceInterruptions, type Interruptions, movesInstances } from '../../
 import type { Run } from '../../domain/run/run.ts';
 import { META_KEYS } from '../../ports/meta-keys.ts';
 import type { Store } from '../../ports/store.ts';
-import { loadRunStart } from '../admission/start-record.ts';
+import { loadRunStart, type RunStart } from '../admission/start-record.ts';
 
 const CONDITION = z.enum(IMPACT_GROUPS);
 const START = { member: z.string(), after: z.number().nullable(), from: z.number() };
@@ -30,11 +30,19 @@ const INTERRUPTIONS = z.object({
   probedAt: z.number(),
   running: z.array(z.object({ name: z.string(), member: z.string(), pid: z.number() })),
   instances: z.array(STORED_INSTANCE),
+  stoppedByUsers: z.array(z.string()).default([]),
 });
 
 /** Lockstep 0.7.0 and earlier stored none. */
 export async function findInterruptions(store: Store, { id }: Run): Promise<Interruptions | undefined> {
   return INTERRUPTIONS.safeParse(parseJson(await store.getMeta(META_KEYS.runInterruptions(id)))).data;
+}
+
+/** Returns the instances that ran when the run started, without those that users have stopped since. */
+export async function loadExpectedInstances(store: Store, run: Run): Promise<Pick<RunStart, 'instances'>> {
+  const { instances } = await loadRunStart(store, run);
+  const stopped = new Set((await findInterruptions(store, run))?.stoppedByUsers);
+  return { instances: instances.filter(({ name }) => !stopped.has(name)) };
 }
 
 export async function recordInterruptions(store: Store, run: Run, observation: ClusterObservation): Promise<void> {
@@ -43,6 +51,7 @@ export async function recordInterruptions(store: Store, run: Run, observation: C
     probedAt: run.startedAt,
     running: (await loadRunStart(store, run)).instances,
     instances: [],
+    stoppedByUsers: [],
   };
   await store.setMeta(
     META_KEYS.runInterruptions(run.id),

@@ -2,6 +2,7 @@
  * Handles a worker that failed because of a bug in Lockstep or a database that stayed unavailable. A run must not
  * remain active without a worker, so it is paused for an operator decision. A run that never started ends as `stale`.
  */
+import { reportUnreadInstances } from '../../domain/run/instance-outcome.ts';
 import type { Run } from '../../domain/run/run.ts';
 import type { RunEvent } from '../../domain/timeline/event-payloads.ts';
 import { StoreError } from '../../ports/store.ts';
@@ -21,7 +22,8 @@ export async function handleWorkerFailure(context: RunContext, cause: unknown): 
     return await pauseRun(context, why);
   } catch {
     // The cleanup on the members may be what failed, so pause without it.
-    return stopWithoutCleanup(context, run, 'paused', [...why, ...reportRunningTimers(listPreparedMembers(run))]);
+    const leftovers = [...reportUnreadInstances(run), ...reportRunningTimers(listPreparedMembers(run))];
+    return stopWithoutCleanup(context, run, 'paused', [...why, ...leftovers]);
   }
 }
 

@@ -995,6 +995,47 @@ const ENTRIES: readonly Regression<Partial<Story> & Pick<Story, 'seed' | 'action
       ],
     },
   },
+  {
+    name: 'an instance that a user stops while a run is paused was not left stopped by that run',
+    reaches: ['update-hosts paused', 'update-hosts aborted', 'users: light'],
+    story: {
+      seed: 13960680,
+      yieldsToOldLeader: true,
+      hosts: {
+        m1: { updates: ['withoutReboot', 'kernel'], isRebootRequired: true, nextApt: 'no-initrd' },
+        m2: { updates: [], isRebootRequired: false },
+        m3: { updates: ['withoutReboot', 'kernel'], isRebootRequired: false },
+      },
+      users: { load: 'light', shutdownTimeoutMin: 1 },
+      actions: [
+        { kind: 'request', line: 'update-hosts prod --include-new-instances', steps: 4 },
+        { kind: 'follow card', choice: 0, steps: 10 },
+      ],
+    },
+  },
+  {
+    name: "an instance that a user stops before its host's turn was not left stopped by a restore that fails",
+    reaches: ['update-hosts paused', 'update-hosts aborted', 'disk-low', 'restore succeeded', 'users: never idle'],
+    story: {
+      seed: 13960565,
+      series: '5.0',
+      watchEveryS: 30,
+      yieldsToOldLeader: true,
+      hosts: {
+        m1: { updates: ['withoutReboot'], isRebootRequired: true },
+        m2: { updates: ['library'], isRebootRequired: false },
+        m3: { updates: [], isRebootRequired: true },
+      },
+      users: { load: 'never idle', shutdownTimeoutMin: 5 },
+      actions: [
+        { kind: 'request', line: 'update-hosts prod --security --include-new-instances', steps: 5 },
+        { kind: 'abort' },
+        { kind: 'request', line: 'update-hosts prod --security --include-new-instances', steps: 3 },
+        { kind: 'follow card', choice: 0, steps: 1 },
+        { kind: 'fault', fault: 'full disk', members: ['m3'], waitS: 90 },
+      ],
+    },
+  },
 ];
 
 export const REGRESSIONS: readonly Regression[] = ENTRIES.map((entry) => ({
