@@ -93,6 +93,7 @@ export interface HealthRefusals {
   'disk-unread': WithMembers;
   'changes-unread': WithMembers;
   'processes-unread': WithMembers;
+  'records-unread': WithMembers;
   'log-unread': WithMembers;
   'stop-script-unread': WithMembers;
   'buckets-unread': WithoutMembers;

@@ -27,7 +27,7 @@ export function checkPlacement({
       return { code: 'operation', member: null, says: { of: 'finding', finding, as: 'sentence' }, lasting: true };
     });
   const unread = observation.members
-    .filter(({ facts }) => isLive(facts?.nodes) && (facts.instances === null || hasFailedRecords(facts)))
+    .filter(({ facts }) => hasUnreadRecords({ facts }) || (isLive(facts?.nodes) && facts.instances === null))
     .map(({ member }): UnmetCondition => ({ code: 'instances-unknown', member, lasting: false }));
   const names = history.unsettled ?? [];
   const says = { of: 'instances-unsettled', names } as const;
@@ -36,8 +36,9 @@ export function checkPlacement({
   return [...harm, ...unread, ...waiting];
 }
 
-function hasFailedRecords(facts: NonNullable<Host['facts']>): boolean {
-  return facts.failedParts.some(({ part }) => part === 'records' || part === 'records-text');
+/** Only a member's own reading of the records shows whether its volumes are empty. */
+export function hasUnreadRecords({ facts }: Pick<Host, 'facts'>): boolean {
+  return isLive(facts?.nodes) && facts.failedParts.some(({ part }) => part === 'records' || part === 'records-text');
 }
 
 /** Whether the condition only waits for a move, which ends by itself. */

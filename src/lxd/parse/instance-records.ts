@@ -22,10 +22,16 @@ function listMemberOperations(version: string | null): readonly number[] {
 
 /** Returns the failure if the records were requested and did not arrive. An older member program does not request them. */
 export function findRecordsFailure(parts: ProbeParts): FailedPart | null {
-  const http = getPartText(parts, 'http', [parts.get('http')?.code ?? 0]);
-  const status = http.ok ? /^records (\d+)$/m.exec(http.value)?.[1] : undefined;
+  const code = parts.get('http')?.code ?? 0;
+  const http = getPartText(parts, 'http', [code]);
+  const statuses = http.ok ? http.value : '';
+  const status = /^records (\d+)$/m.exec(statuses)?.[1];
   if (status !== undefined && status !== '200') return failedPart('records', 'failed', `HTTP status ${status}`);
-  const text = parts.has('records-text') ? getPartText(parts, 'records-text') : null;
+  // curl stops at the first request that fails. A daemon that is not ready is asked for its tables alone.
+  if (status === undefined && code !== 0 && /^ready 200$.*^global 200$/ms.test(statuses))
+    return failedPart('records', 'failed', 'an earlier request failed');
+  const name = parts.has('records') ? 'records' : 'records-text';
+  const text = parts.has(name) ? getPartText(parts, name) : null;
   return text?.ok === false ? text.error : null;
 }
 

@@ -42,6 +42,8 @@ export const HEALTH_REFUSALS: RefusalMessages<keyof HealthRefusals> = {
     `The snap changes on ${listAll(members)} could not be read, so a refresh may be in progress.`,
   'processes-unread': ({ members }) =>
     `The processes on ${listAll(members)} could not be listed, so Lockstep could not verify that instances keep running.`,
+  'records-unread': ({ members }) =>
+    `The instance records could not be read on ${listAll(members)}, so a lost disk or a second copy cannot be ruled out.`,
   'buckets-unread': () =>
     'The storage buckets could not be counted. The new LXD version does not start if any bucket is on local storage.',
   'heartbeat-unread': ({ members }) =>

@@ -15,7 +15,7 @@ import { inPhase, type PlannerContext, type ReachedMember } from './planner-cont
 import { type Reason, refuseIf, refuseMembersIf } from './reasons.ts';
 import { getPlanRunId, type StageDraft } from './stage-drafts.ts';
 import { checkMember } from '../../domain/verification/member.ts';
-import { listCopyingInstances } from '../../domain/verification/placement.ts';
+import { hasUnreadRecords, listCopyingInstances } from '../../domain/verification/placement.ts';
 import type { UnmetCondition, VerificationInput } from '../../domain/verification/types.ts';
 import { assessMemberStop, isWorkInProgress, toStopReason } from './stop-reasons.ts';
 import { parseReleaseVersion } from '../../domain/observation/release.ts';
@@ -77,6 +77,7 @@ export function guardCopies({ input, reached }: PlannerContext): readonly Reason
     // A move in progress refuses no plan, because the gate waits for it.
     ...[...copies, ...copying].filter((reason) => input.gateWaitedMs !== undefined || !isWorkInProgress(reason)),
     ...refuseMembersIf(reached, ({ facts }) => facts.instances === null, 'probe-incomplete', 'processes-unread'),
+    ...refuseMembersIf(reached, hasUnreadRecords, 'probe-incomplete', 'records-unread'),
   ];
 }
 

@@ -49,6 +49,9 @@ test('only a process that is listed as exited has ended', () => {
 test.each([
   ['timed out', { http: part('resources 200\nrecords 000\n', 28) }, true],
   ['timed out without curl', { 'records-text': part('', 124) }, true],
+  ['came after a request that failed', { http: part('ready 200\nglobal 200\nmembers 000\n', 28) }, true],
+  ['were not requested from a daemon that waits', { http: part('ready 503\nglobal 200\n', 22) }, false],
+  ['need a database that does not answer', { http: part('ready 200\nglobal 500\n', 22) }, false],
   ['arrived', { http: part('resources 200\nrecords 200\n') }, false],
   ['were not requested by an older program', { http: part('resources 200\n') }, false],
 ])('instance records that %s', (_, parts, hasFailed) => {

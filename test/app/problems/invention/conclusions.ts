@@ -50,7 +50,11 @@ function listRequests({ observation }: Scene): readonly ProcedureRequest[] {
     remove: [last],
     'recover-quorum': [names.slice(Math.floor(names.length / 2))],
   };
-  return RUN_TYPES.flatMap((name) => (targets[name] ?? [[]]).map((members) => buildRequest(name, members)));
+  // Without this choice, an evacuation would only ask for it.
+  const options = { evacuate: { 'move-instances': true } };
+  return RUN_TYPES.flatMap((name) =>
+    (targets[name] ?? [[]]).map((members) => ({ ...buildRequest(name, members), options: options[name] ?? {} })),
+  );
 }
 
 export function conclude(scene: Scene): Conclusions {

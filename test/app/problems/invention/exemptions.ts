@@ -1,4 +1,5 @@
 /** The silences that are a fault of the cluster, and what Lockstep may therefore conclude from them. */
+import { listSplitDisks } from '../../../../src/domain/cluster/instance-disks.ts';
 import type { FindingData } from '../../../../src/domain/finding/finding-kinds.ts';
 import type { Plan } from '../../../../src/domain/plan/plan.ts';
 import type { BlindScene } from './cases.ts';
@@ -157,6 +158,15 @@ const EXEMPT_PLANS: readonly { reason: string; matches: (plan: Plan, scene: Blin
     reason: 'A request that names its members does without unreachable ones, and the plan lists them as skipped.',
     matches: ({ operation }, { lost, scope }) =>
       lost === 'ssh' && scope.every((name) => operation?.skipped?.includes(name)),
+  },
+  {
+    reason: "An instance whose disk only another member's daemon could judge is recorded there, so it is not moved.",
+    matches: ({ strategy, operation }, { scope, observation }) =>
+      strategy === 'evacuate' &&
+      (listSplitDisks(observation.members) ?? []).some(
+        ({ verdict, recordedOn }) =>
+          verdict === 'unread' && scope.includes(recordedOn) && !operation.members.includes(recordedOn),
+      ),
   },
   {
     reason: 'A hold needs only snapd, so it does without the answers of the daemon.',

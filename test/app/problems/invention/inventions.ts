@@ -139,7 +139,7 @@ function compareStops(before: StopAssessment, after: StopAssessment, scene: Blin
 /** A condition about a silence has a code that says so, or null in place of the reading. */
 function isSilenceCondition(condition: UnmetCondition): boolean {
   if (condition.lasting) return false;
-  if (condition.code === 'operation') return /unread$/.test(condition.says.of);
+  if (condition.code === 'operation') return /unread$|^instances-unsettled$/.test(condition.says.of);
   const { code, phase, isRead, listed, running, installed, schema, seconds, extensions } = condition;
   if (/^(?:unreachable|no-live-.*|.*-unknown)$/.test(code) || phase === 'unknown' || isRead === false) return true;
   return [listed, running, installed, schema, seconds, extensions].includes(null);
@@ -170,6 +170,7 @@ function compareResults(request: string, sighted: Conclusions, blind: Blind): re
     ...unmet
       .filter((condition) => !isSilenceCondition(condition) && !isSymptom(condition.code, blind.scene.lost))
       .filter((condition) => !known.includes(nameCondition(condition)))
+      .filter(({ says }) => says?.of !== 'finding' || !isKnownFinding(says.finding, sighted))
       .map((condition) => `result ${nameCondition(condition)}, blind at the ${when}`),
     ...(started.length > truth.started.length ? [`result with started instances, blind at the ${when}`] : []),
     ...(when === 'end' && unmet.length === 0 && known.length > 0 ? [`success despite ${known[0]}`] : []),

@@ -99,12 +99,17 @@ const MODEL_ONLY_PARTS = ['packaging', 'not-ready', 'disk-autostart'];
 
 export const INFALLIBLE_PARTS = ['program', 'cluster.crt', 'server.crt'];
 
-/** A missing optional part is an answer, and not a silence. A member without the part `packaging` has the snap. */
+/**
+ * A missing optional part is an answer, and not a silence. A member without the part `packaging` has the snap. One that
+ * reports neither the records nor their failure has an outdated program, which may run no plan.
+ */
 export const PROBE_BREAKS = listBreaks(
   new Set([...Object.values(SAMPLES).flatMap((parts) => [...parts.keys()]), ...MODEL_ONLY_PARTS]),
 )
   .filter(({ part }) => !INFALLIBLE_PARTS.includes(part))
-  .filter(({ part, how }) => how !== 'is missing' || ![...OPTIONAL_PARTS, 'staged', 'packaging'].includes(part));
+  .filter(
+    ({ part, how }) => how !== 'is missing' || ![...OPTIONAL_PARTS, 'staged', 'packaging', 'records'].includes(part),
+  );
 
 function listSamples({ install, ready, nodes }: MemberFacts): readonly ProbeParts[] {
   if (install !== 'snap') return [];
