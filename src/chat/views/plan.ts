@@ -282,24 +282,55 @@ function statementBlocks(plan: Plan): readonly Block[] {
 
 type ApprovedSteps = Pick<PlanView, 'plan' | 'compiled'>;
 
+interface ShownCommand {
+  readonly step: string;
+  readonly members: string;
+  readonly call: string;
+  readonly remark: string;
+  readonly sql: readonly string[];
+}
+
+/** A chat shortens the largest block first. Many small ones would therefore displace the warnings and the packages. */
+const MAX_SEPARATE_COMMANDS = 16;
+
 /** Shows what the approval covers for each step. Members that run the same command or script share one block. */
 export function commandBlocks(steps: ApprovedSteps, listSql: ListStepSql): readonly Block[] {
   if (hasScripts(steps)) {
     return groupByText(steps.compiled).map(({ step, members }) => code(step.text, PLAN_CARD.script(step.id, members)));
   }
   const planned = steps.plan.stages.flatMap((stage) => stage.steps);
-  const blocks = groupByText(steps.compiled).flatMap(({ step, members }) => {
+  const commands = groupByText(steps.compiled).map(({ step, members }): ShownCommand => {
     const own = planned.find(({ id, member }) => id === step.id && member === step.member);
-    const sql = own === undefined ? [] : listSql(own.call);
-    const remark = own === undefined ? '' : formatCommandNote(steps.plan, own, getTimeLimitMs(own));
-    return [
-      code(splitCodeHash(step)?.call ?? step.text, PLAN_CARD.command(step.id, members)),
-      ...(remark === '' ? [] : [note(remark)]),
-      ...(sql.length === 0 ? [] : [code(sql.join('\n'), PLAN_CARD.sql(step.id))]),
-    ];
+    return {
+      step: step.id,
+      members,
+      call: splitCodeHash(step)?.call ?? step.text,
+      remark: own === undefined ? '' : formatCommandNote(steps.plan, own, getTimeLimitMs(own)),
+      sql: own === undefined ? [] : listSql(own.call),
+    };
   });
+  const blocks =
+    commands.length > MAX_SEPARATE_COMMANDS ? [commandListBlock(commands)] : commands.flatMap(oneCommandBlocks);
   const hashes = new Set(steps.compiled.flatMap((step) => splitCodeHash(step)?.codeHash ?? []));
   return [...blocks, ...[...hashes].map((hash) => note(PLAN_CARD.codeHash(), mono(`code=${hash}`)))];
+}
+
+function oneCommandBlocks({ step, members, call, remark, sql }: ShownCommand): readonly Block[] {
+  return [
+    code(call, PLAN_CARD.command(step, members)),
+    ...(remark === '' ? [] : [note(remark)]),
+    ...(sql.length === 0 ? [] : [code(sql.join('\n'), PLAN_CARD.sql(step))]),
+  ];
+}
+
+function commandListBlock(commands: readonly ShownCommand[]): Block {
+  const lines = commands.flatMap(({ step, members, call, remark, sql }) => [
+    `# ${PLAN_CARD.command(step, members)}`,
+    call,
+    ...(remark === '' ? [] : [`# ${remark}`]),
+    ...(sql.length === 0 ? [] : [`# ${PLAN_CARD.sql(step)}`, ...sql]),
+  ]);
+  return code(lines.join('\n'), PLAN_CARD.commands());
 }
 
 /** Whether the run holds shell scripts instead of calls, as a run of Lockstep 0.1 does. */

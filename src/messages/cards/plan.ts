@@ -125,6 +125,7 @@ export const PLAN_CARD = {
   ifRebootDue: () => ' (if a reboot is due)',
   stepColumns: () => ['', 'step', 'members', 'time limit'],
   script: (step: string, members: string) => `Script of step ${step} on ${members}:`,
+  commands: () => 'Commands:',
   command: (step: string, members: string) => `Step ${step} on ${members}:`,
   sql: (step: string) => `SQL of step ${step}:`,
   codeHash: () => 'Each command runs only if the member scripts have this SHA-256 hash: ',
