@@ -49,7 +49,7 @@ test('a pair that cannot start is one forecast and one call, and offers no plan 
   await team.watch();
   expect(listCalls(await team.watch(12))).toMatchObject([
     saying(/will not start/, { mentions: ['slack:U1'] }),
-    saying(/plan to upgrade .* was canceled/, { mentions: [ON_CALL, 'slack:U1'] }),
+    saying(/plan to upgrade .* was canceled/, { mentions: ['slack:U1', ON_CALL] }),
   ]);
   expect(team.messages.flatMap(({ actions }) => actions.map(({ label }) => label))).not.toContain('Plan again');
 });
