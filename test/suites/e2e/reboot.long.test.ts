@@ -1,7 +1,8 @@
 /**
  * Runs `evacuate`, `restore` and `reboot` from the built console against simulated members.
  *
- * @covers src/domain/maintenance src/procedures/evacuate src/procedures/reboot src/procedures/shared
+ * @covers src/domain/maintenance src/domain/run/instance-outcome.ts src/domain/incident/interruptions.ts
+ * @covers src/procedures/evacuate src/procedures/reboot src/procedures/shared
  */
 import { appendFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';

@@ -160,7 +160,11 @@ async function expectLaunches(): Promise<void> {
 async function expectCleanedUp(): Promise<void> {
   const leftovers = `ls -d /var/cache/lockstep* /var/lib/dpkg/lockstep* /var/lib/lockstep/upgrade 2>/dev/null; systemctl list-units --all --no-legend 'lockstep*'`;
   expect(await onEach(leftovers)).toEqual(['', '', '']);
-  expect((await readStatus()).findings).toMatchObject([{ kind: 'in-step' }]);
+  // Zabbly's package replaces LXCFS and does not restart it.
+  const replaced = await onEach(`grep -cE ' /(usr|opt)/.* \\(deleted\\)$' /proc/$(pidof -s lxcfs)/maps || :`);
+  const members = ALL.filter((_, index) => replaced[index] !== '0');
+  const due = members.length === 0 ? [] : [{ kind: 'reboot-due', members }];
+  expect((await readStatus()).findings).toMatchObject([...due, { kind: 'in-step' }]);
 }
 
 /** Polls on the member, because the unpacking takes only a few seconds. */
