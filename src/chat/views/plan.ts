@@ -52,6 +52,7 @@ import {
   strong,
   table,
   text,
+  verbatim,
   type Part,
 } from '../build.ts';
 import type { Action, Block, Message, Tone } from '../message.ts';
@@ -323,6 +324,7 @@ function oneCommandBlocks({ step, members, call, remark, sql }: ShownCommand): r
   ];
 }
 
+/** Slack may fold any other long block, which would hide from an approver what the approval covers. */
 function commandListBlock(commands: readonly ShownCommand[]): Block {
   const lines = commands.flatMap(({ step, members, call, remark, sql }) => [
     `# ${PLAN_CARD.command(step, members)}`,
@@ -330,7 +332,7 @@ function commandListBlock(commands: readonly ShownCommand[]): Block {
     ...(remark === '' ? [] : [`# ${remark}`]),
     ...(sql.length === 0 ? [] : [`# ${PLAN_CARD.sql(step)}`, ...sql]),
   ]);
-  return code(lines.join('\n'), PLAN_CARD.commands());
+  return verbatim(lines.join('\n'), PLAN_CARD.commands());
 }
 
 /** Whether the run holds shell scripts instead of calls, as a run of Lockstep 0.1 does. */
