@@ -4,6 +4,7 @@ import { buildNextCommand } from '../domain/remediation/next-command.ts';
 import type { AccessProblem } from '../domain/plan/member-access.ts';
 import type { OperationRequest, PlannedProcedure } from '../domain/plan/operations/requests.ts';
 import { findBlockers, getRules } from '../procedures/index.ts';
+import type { Suggestion } from '../procedures/procedure.ts';
 import type { StepTraitsByKind } from '../domain/plan/step-type.ts';
 import type { StageGate } from '../domain/plan/step.ts';
 import { type ClusterAccess, findAccessProblems } from '../domain/policy/member-access.ts';
@@ -70,11 +71,17 @@ function suggestNextStep(
   // A procedure's rules expect every requested member to be part of the cluster.
   const { suggest } = guardRemovedMembers(context, request).length === 0 ? getRules(request) : {};
   const suggested = suggest?.(context, request, reasons) ?? null;
-  if (suggested !== null) return { next: toAdvice(suggested) };
+  if (suggested !== null && !isRefusedToo(context, request, suggested)) return { next: toAdvice(suggested) };
   if (reasons.every(({ code }) => code === 'nothing-to-do')) {
     return { next: toAdvice({ hint: 'nothing', command: buildNextCommand('status', cluster.name) }) };
   }
   return selectRefusalAdvice(context, cluster, { reasons, possible: null, defaultBlockers: [] }, request);
+}
+
+/** A procedure tries other options against its own rules alone, which leave out the stop check of every plan. */
+function isRefusedToo(context: PlannerContext, request: OperationRequest, { hint, command }: Suggestion): boolean {
+  if (hint !== 'stop-in-place') return false;
+  return findBlockers(context, { ...request, options: command.options }).length > 0;
 }
 
 /** Returns why the stage must not stop its daemons now, or an empty list. No procedure can opt out of this. */
