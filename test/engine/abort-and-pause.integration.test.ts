@@ -210,7 +210,7 @@ describe('verification', () => {
       if (sent === 'remove-patch@m3') fixture.world.member('m1').facts = { instances: { running: [] }, records };
     };
     const run = await fixture.runner.start(RUN);
-    expect(formatExplanation(run)).toContain('c1 on m1 died');
+    expect(formatExplanation(run)).toContain('c1 on m1 ended');
     expect(formatExplanation(run)).not.toContain('heartbeat');
   });
 

@@ -157,8 +157,8 @@ describe('the instance and LXCFS check', () => {
   test('names the instances that have died', () => {
     const unmetWith = (...running: readonly number[]) =>
       unmetOnM2({ ...before, ...RECORDED, instances: pids(...running) });
-    expect(unmetWith(8)).toEqual([permanent('instances-ended m2', 'c7 on m2 died')]);
-    expect(unmetWith()).toEqual([permanent('instances-ended m2', 'c7 and c8 on m2 died')]);
+    expect(unmetWith(8)).toEqual([permanent('instances-ended m2', 'c7 on m2 ended')]);
+    expect(unmetWith()).toEqual([permanent('instances-ended m2', 'c7 and c8 on m2 ended')]);
   });
 
   test('treats unreadable facts as a temporary failure', () => {
@@ -231,7 +231,7 @@ describe('the per-container LXCFS check', () => {
 
   test('does not report an LXCFS that exited with its container', () => {
     expect(unmetAfter({ ...withContainers({ 8: 902 }), ...RECORDED })).toEqual([
-      permanent('instances-ended m2', 'c7 on m2 died'),
+      permanent('instances-ended m2', 'c7 on m2 ended'),
     ]);
   });
 
