@@ -115,10 +115,19 @@ async function expectSuccess(stage: Stage, work: PlannedWork, start: Snapshot): 
   for (const situation of [...truth.listStopSituations(), 'succeeds']) note(stage, work, situation);
   const running = truth.listRunningCopies().map(({ name }) => name);
   demand(new Set(running).size === running.length, 'instance runs twice', running.join());
-  for (const [name, expectation] of users.expected)
-    demand(expectation !== 'running' || running.includes(name), 'instance lost', `${name} does not run`);
+  for (const [name, expectation] of users.expected) {
+    if (expectation !== 'running' || running.includes(name)) continue;
+    demand(isReportedAfterMove(stage, name), 'instance lost', `${name} does not run`);
+    note(stage, work, 'names an instance that a move has left stopped');
+  }
   if ([...users.expected.values()].includes('stopped')) note(stage, work, 'leaves stopped what a user has stopped');
   checkResult(stage, work, start);
+}
+
+/** A restore does not start an instance that a user has moved off the evacuated member, so the result must name it. */
+function isReportedAfterMove({ users, operator }: Stage, name: string): boolean {
+  const wasMoved = users.changes.findLast(({ instance }) => instance === name)?.kind === 'move';
+  return wasMoved && new RegExp(`Left stopped: [^.]*\\b${name}\\b`).test(operator.card.text);
 }
 
 function checkResult(stage: Stage, work: PlannedWork, start: Snapshot): void {
@@ -145,6 +154,7 @@ function checkResult(stage: Stage, work: PlannedWork, start: Snapshot): void {
     const isAmbiguous = [start.at, end.at - READING_MS].some(
       (at) => listRequests(name, at, at + READING_MS).length > 0,
     );
-    demand(!hasChanged || isAmbiguous || named.has(name), 'changed instance not named', name);
+    const isNamed = named.has(name) || isReportedAfterMove(stage, name);
+    demand(!hasChanged || isAmbiguous || isNamed, 'changed instance not named', name);
   }
 }

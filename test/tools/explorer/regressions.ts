@@ -1036,6 +1036,61 @@ const ENTRIES: readonly Regression<Partial<Story> & Pick<Story, 'seed' | 'action
       ],
     },
   },
+  {
+    name: 'a refusal for the quorum does not offer to stop the instances in place',
+    reaches: ['update-hosts aborted', 'disk-low'],
+    story: {
+      seed: 5462195,
+      series: 'incus',
+      hasHealing: true,
+      yieldsToOldLeader: true,
+      hosts: {
+        m1: { updates: ['library'], isRebootRequired: false, siteChecks: 'before-stop' },
+        m2: { updates: ['withoutReboot'], isRebootRequired: false, nextApt: 'locked', siteChecks: 'after-start' },
+        m3: { updates: [], isRebootRequired: false, siteChecks: 'before-stop' },
+      },
+      users: { load: 'light', shutdownTimeoutMin: 5 },
+      actions: [
+        { kind: 'request', line: 'update-hosts prod --security --include-new-instances', steps: 1 },
+        { kind: 'follow card', choice: 0, steps: 6 },
+        { kind: 'fault', fault: 'full disk', members: ['m3'], waitS: 5 },
+        { kind: 'follow card', choice: 0, steps: 1 },
+        { kind: 'abort' },
+        { kind: 'request', line: 'update-hosts prod --security --include-new-instances', steps: 2 },
+      ],
+    },
+  },
+  {
+    name: 'a card repeats no sentence for instances that have ended on two members',
+    reaches: ['quorum-lost', 'restart paused', 'users: never idle'],
+    story: {
+      seed: 5461976,
+      size: 5,
+      series: '5.0',
+      yieldsToOldLeader: true,
+      neverReturning: ['m1', 'm2', 'm3', 'm4', 'm5'],
+      users: { load: 'never idle', shutdownTimeoutMin: 1 },
+      actions: [
+        { kind: 'fault', fault: 'hang', members: ['m2', 'm3', 'm5'], waitS: 30 },
+        { kind: 'follow status', usesShell: false, steps: Infinity },
+        { kind: 'fault', fault: 'return', members: ['m3'], waitS: 30 },
+        { kind: 'follow card', choice: 5, steps: 6 },
+        { kind: 'follow status', usesShell: false, steps: Infinity },
+      ],
+    },
+  },
+  {
+    name: 'the result of a reboot names an instance that a user has moved while the evacuation had stopped it',
+    reaches: ['work: reboot succeeds', 'work: reboot names an instance that a move has left stopped'],
+    story: {
+      seed: 5462143,
+      size: 5,
+      hasHealing: true,
+      neverReturning: ['m1', 'm2', 'm3', 'm4', 'm5'],
+      users: { load: 'light', shutdownTimeoutMin: 1 },
+      actions: [{ kind: 'planned work', line: 'reboot prod --include-new-instances', approvalS: 0 }],
+    },
+  },
 ];
 
 export const REGRESSIONS: readonly Regression[] = ENTRIES.map((entry) => ({
