@@ -83,6 +83,7 @@ function startSimulatedTestbed(simulation: Simulation): Testbed & { close(): Pro
     },
     async inject(fault) {
       inject(simulation, fault);
+      sampleWrites();
       await service.wait(1);
     },
     repair: async (fault) => repair(simulation, fault),
