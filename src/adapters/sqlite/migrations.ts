@@ -336,6 +336,9 @@ function migrateToVersion13(database: Database): void {
   convertProblemRecords(database);
 }
 
+/** Changes no table. It locks out Lockstep 0.8.0, which knows neither the comparison of a host nor a failed update. */
+const VERSION_14 = '';
+
 export const MIGRATIONS: readonly (string | ((database: Database) => void))[] = [
   VERSION_1,
   VERSION_2,
@@ -350,6 +353,7 @@ export const MIGRATIONS: readonly (string | ((database: Database) => void))[] = 
   VERSION_11,
   VERSION_12,
   migrateToVersion13,
+  VERSION_14,
 ];
 
 /** The file's `application_id`, ASCII "LkSt". It prevents Lockstep from migrating another application's database. */

@@ -62,7 +62,7 @@ describe('the database format', () => {
     expect(await store.getMeta('lockstep-version')).toBe('1.2.3');
     await store.close();
     withRawDatabase((db) => {
-      expect(db.pragma('user_version', { simple: true })).toBe(13);
+      expect(db.pragma('user_version', { simple: true })).toBe(14);
       expect(db.pragma('journal_mode', { simple: true })).toBe('wal');
       const tables = db.prepare(
         `SELECT name, strict FROM pragma_table_list WHERE schema = 'main' AND name NOT LIKE 'sqlite_%'`,
@@ -82,13 +82,13 @@ describe('the database format', () => {
 
   test('refuses a database from a newer Lockstep, names both formats and leaves the file unchanged', async () => {
     await requireOpen({ codeVersion: '9.8.7' }).close();
-    withRawDatabase((db) => db.pragma('user_version = 14'));
+    withRawDatabase((db) => db.pragma('user_version = 15'));
     const before = readFileSync(database);
     const problem = requireProblem();
     expect(problem.code).toBe('data-newer');
-    expect(problem.text).toContain('schema version 14');
+    expect(problem.text).toContain('schema version 15');
     expect(problem.text).toContain('9.8.7');
-    expect(problem.text).toContain('up to 13');
+    expect(problem.text).toContain('up to 14');
     expect(problem.next).toContain('Use Lockstep 9.8.7');
     expect(readFileSync(database).equals(before)).toBe(true);
   });

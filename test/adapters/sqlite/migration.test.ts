@@ -44,6 +44,7 @@ const DOWNTIME_MS = {
   10: 0,
   11: 46_070,
   12: 0,
+  13: 0,
 };
 
 interface Head {
@@ -116,11 +117,12 @@ describe.each(readdirSync(FIXTURES).map((name) => Number(name.replace('format-',
     expect(all.filter((rows) => Array.isArray(rows) && rows.length > 0).length).toBeGreaterThan(6);
   });
 
-  test('exempts the resolved incidents from the reminder of their report', async () => {
+  test('exempts the incidents that were resolved before format 13 from the reminder of their report', async () => {
     unpack(format);
     const store = open();
     const resolved = (await store.listIncidents({})).flatMap((incident) => incident.resolved?.at ?? []);
-    expect(Number(await store.getMeta(META_KEYS.reportRemindersAfter))).toBe(Math.max(0, ...resolved));
+    const exempt = format < 13 ? resolved : [];
+    expect(Number(await store.getMeta(META_KEYS.reportRemindersAfter))).toBe(Math.max(0, ...exempt));
     await store.close();
   });
 
