@@ -45,6 +45,8 @@ export interface SendResult {
   readonly note: StepNote;
   readonly exitCode: number | null;
   readonly output: string | null;
+  /** Everything that the call has printed, if it has exited. It is not recorded. */
+  readonly stdout?: Uint8Array;
 }
 
 /**
@@ -230,8 +232,9 @@ function readOutcome(context: RunContext, step: PlanStep, outcome: ExecOutcome):
   switch (outcome.kind) {
     case 'exited': {
       if (wasRefusedBySudo(outcome)) return notSent(SUDO_REFUSED, { retriable: false });
-      const { kind, note } = context.deps.catalog.readStep(step, outcome.stdout, outcome.code);
-      return { kind, retriable: false, note, exitCode: outcome.code, output: getOutputTail(outcome) };
+      const { stdout, code } = outcome;
+      const { kind, note } = context.deps.catalog.readStep(step, stdout, code);
+      return { kind, retriable: false, note, exitCode: code, output: getOutputTail(outcome), stdout };
     }
     case 'signalled':
     case 'timed-out':

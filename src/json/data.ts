@@ -15,6 +15,7 @@ import { INCIDENT_ORIGINS, INCIDENT_SEVERITIES, INCIDENT_STATES } from '../domai
 import { LEFT_OUT_REASONS } from '../domain/plan/operations/host-updates.ts';
 import { REBOOT_FORECASTS } from '../domain/plan/planned-instances.ts';
 import { RUN_STATES, STEP_STATES } from '../domain/run/run.ts';
+import { CAPABILITIES, UNJUDGED_REASONS } from '../domain/timeline/host-comparison.ts';
 import { TIMELINE_KINDS } from '../domain/timeline/timeline.ts';
 import { MEMBER_STATES } from '../domain/cluster/member-state.ts';
 import { UNKNOWN_UPDATES_REASONS } from '../domain/diagnosis/host-updates.ts';
@@ -373,6 +374,17 @@ const refusal = z.strictObject({
   remediation: remediation.optional().describe("Present if a plan was refused because of the cluster's state."),
 });
 
+const capability = z.enum(CAPABILITIES);
+const comparison = z.strictObject({
+  compared: count.describe('The instances that ran before and after.'),
+  lacking: count.describe('How many of them lack something that they had.'),
+  losses: z
+    .array(z.strictObject({ label: text, lacks: z.array(capability), addresses: z.array(text), ports: z.array(text) }))
+    .describe('The first ten of those, with the addresses and ports that they have lost.'),
+  fault: z.strictObject({ capability, lacking: count, had: count }).nullable().describe('Set if the host is at fault.'),
+  unjudged: z.array(z.strictObject({ reason: z.enum(UNJUDGED_REASONS), names: z.array(text), count })),
+});
+
 const runFields = { run: runId, cluster: text, strategy, state: z.enum(RUN_STATES) };
 const run = z.strictObject({
   kind: z.literal('run'),
@@ -385,6 +397,10 @@ const run = z.strictObject({
     .optional()
     .describe(HOSTS_NOTE),
   updates: hostUpdates.optional().describe('Present only for runs RUN.'),
+  comparisons: z
+    .array(z.strictObject({ member: text, ...comparison.shape }))
+    .optional()
+    .describe("How each member's instances compare with their state before the run. Absent until one was compared."),
   instances: z
     .strictObject({
       differing: z.array(

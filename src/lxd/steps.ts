@@ -500,6 +500,18 @@ export const STEP_TYPES: { readonly [K in StepKind]: StepType<StepParamsOf<K>> }
       seconds: formatBoundedInt(settleS, 1, MAX_SETTLE_S),
     }),
   },
+  /** This step and the next print readings of the instances, which `engine/execution/compare-instances.ts` judges. */
+  'record-instances': {
+    effect: 'read',
+    timeoutMs: getReadingsTimeoutMs,
+    mayFailTransiently: true,
+    buildArguments: () => ({}),
+  },
+  'compare-instances': {
+    effect: 'read',
+    timeoutMs: getReadingsTimeoutMs,
+    buildArguments: () => ({}),
+  },
   /** This step and the next three remove a dead member from the cluster. */
   'dump-database': {
     effect: 'idempotent',
@@ -606,6 +618,11 @@ export function findPollLimitMs(step: PlanStep): number | null {
 /** Returns `minMs` plus the time to read the member's database `passes` times, but at most `maxMs`. */
 function scaleWithDatabase(member: StepMemberInfo, passes: number, minMs: number, maxMs: number): number {
   return Math.min(Math.round(minMs + estimateDatabaseReadMs(member) * passes), maxMs);
+}
+
+/** Lockstep repeats the call for `waitS`. The run's lease is derived from the timeout, so that covers the whole wait. */
+function getReadingsTimeoutMs({ waitS }: { readonly waitS: number }): number {
+  return waitS * 1000 + polledTimeoutMs();
 }
 
 function getBackupTimeoutMs(_params: unknown, member: StepMemberInfo): number {

@@ -83,6 +83,8 @@ export const META_KEYS = {
   runStart: (run: RunId) => `run-start:${run}`,
   /** The instances that the run has interrupted. */
   runInterruptions: (run: RunId) => `run-interruptions:${run}`,
+  /** The network state of a member's instances before the run changed it. */
+  instanceReadings: (run: RunId, member: string) => `instance-readings:${run}:${member}`,
   /** When the run's backups were pruned (ms). */
   backupsPruned: (run: RunId) => `backups-pruned:${run}`,
 } as const;

@@ -40,6 +40,8 @@ const STEP_PARAMS: readonly StepParams[] = [
   { kind: 'await-peer', peer: 'm2', waitS: 120 },
   { kind: 'restore', run: RUN, waitS: 3600 },
   { kind: 'settle', run: RUN, settleS: 60 },
+  { kind: 'record-instances', waitS: 90 },
+  { kind: 'compare-instances', waitS: 240 },
   { kind: 'dump-database', run: RUN },
   { kind: 'rescue-instances', run: RUN, rowId: 3, instances: [4, 7], start: [4], withBackups: [7], waitS: 3600 },
   { kind: 'remove-member', run: RUN, rowId: 3, recordsSha256: 'a'.repeat(64), waitS: 1800 },

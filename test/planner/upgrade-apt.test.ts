@@ -67,7 +67,13 @@ function describePlan(state: State) {
 test('a schema change dumps the database first, and installs one exact version member by member', () => {
   const planned = requirePlan(plan({ schema: 4, extensions: 50 }));
   const kinds = planned.stages.map(({ steps }) => `${steps[0].call.kind} ${steps.length}`);
-  expect(kinds.slice(0, 4)).toEqual(['back-up 3', 'dump-database 1', 'check-staged 3', 'prepare-upgrade 3']);
+  expect(kinds.slice(0, 5)).toEqual([
+    'back-up 3',
+    'dump-database 1',
+    'check-staged 3',
+    'record-instances 3',
+    'prepare-upgrade 3',
+  ]);
   expect(kinds.filter((kind) => kind.startsWith('install'))).toEqual(Array(3).fill('install-staged 1'));
   expect(JSON.stringify(compilePlan(planned))).toContain('install-staged revision=7.0.2-4%bpo13+1 ');
   expect(expectedDowntime(planned)).toBe('restart');

@@ -56,8 +56,8 @@ const storedPlan = (observation) =>
   requirePlan(planRecovery(aPlanInput(observation, { strategy: 'upgrade' }), STEP_TYPES));
 
 const ALL = 'm1 m2 m3';
-const BEFORE = [`back-up ${ALL}`, `check-staged ${ALL}`];
-const AFTER = [`await-ready ${ALL}`, `check-resources ${ALL}`, `tidy-upgrade ${ALL}`];
+const BEFORE = [`back-up ${ALL}`, `check-staged ${ALL}`, `record-instances ${ALL}`];
+const AFTER = [`await-ready ${ALL}`, `check-resources ${ALL}`, `compare-instances ${ALL}`, `tidy-upgrade ${ALL}`];
 
 describe('upgrade order', () => {
   test('prepares all members first, then upgrades three voters one at a time and checks each before the next', () => {
@@ -302,7 +302,7 @@ test('sets the refresh hold after the preparation, on members that have none', (
   const observation = stagedCluster('5.21.3', '5.21.4', {
     m2: { facts: { ...stagedMemberSpec('5.21.4').facts, snap } },
   });
-  expect(listStages(planUpgrade(observation, { hold: true })).slice(2, 4)).toEqual([
+  expect(listStages(planUpgrade(observation, { hold: true })).slice(3, 5)).toEqual([
     `prepare-upgrade ${ALL}`,
     'hold-refreshes m2',
   ]);
@@ -409,12 +409,11 @@ describe('a cluster that is down because of its release', () => {
   const REFRESHED = [{ id: '7', status: 'Done', summary: 'Auto-refresh snap "lxd"', spawn: null }];
 
   test('is upgraded in one batch, without a change to healing that no member could make', () => {
-    expect(listStages(planUpgrade(failing(REFRESHED)))).toEqual([
-      ...BEFORE,
-      `prepare-upgrade ${ALL}`,
-      `install-staged ${ALL}`,
-      ...AFTER,
-    ]);
+    expect(listStages(planUpgrade(failing(REFRESHED)))).toEqual(
+      [...BEFORE, `prepare-upgrade ${ALL}`, `install-staged ${ALL}`, ...AFTER].filter(
+        (stage) => !stage.includes('-instances '),
+      ),
+    );
     expect(expectedDowntime(storedPlan(failing(REFRESHED)))).toBe('down');
     expect(storedPlan(failing(REFRESHED)).warnings).toContainEqual({ code: 'fix-unverified' });
   });

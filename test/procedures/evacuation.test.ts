@@ -129,6 +129,11 @@ describe.each(['evacuate m2 --move-instances', 'reboot m2 --move-instances'])('%
   });
 });
 
+function buildEvacuateArguments(stages) {
+  const { call } = stages.flatMap(({ steps }) => steps).find((step) => step.call.kind === 'evacuate');
+  return STEP_TYPES.evacuate.buildArguments(call);
+}
+
 describe('evacuate', () => {
   test('predicts the fate of each instance, and counts those that are interrupted', () => {
     const vm = { name: 'vm', type: 'virtual-machine', isStateful: true } as const;
@@ -243,6 +248,7 @@ describe('with a member that answers heartbeats but cannot be probed', () => {
 
 describe('reboot', () => {
   const M2_STAGES = [
+    'record-instances m2 if ok-to-stop',
     'evacuate m2 if ok-to-stop',
     'reboot m2 if ok-to-stop',
     'await-online m2',
@@ -250,6 +256,7 @@ describe('reboot', () => {
     'restore m2',
     'await-peer m1 m3',
     'settle m2',
+    'compare-instances m2',
   ];
 
   test('asks the gate before the evacuation and again before the reboot', () => {
@@ -319,7 +326,7 @@ describe('reboot', () => {
     const { cluster } = buildInput({});
     const reboot = { returnTimeoutS: 300, settleS: 0, evacuationTimeoutS: 900 };
     const { stages } = requirePlan(plan('reboot m2', { input: { cluster: { ...cluster, reboot } } }));
-    expect(stages.map(({ steps }) => steps[0].call.waitS)).toEqual([900, 300, 300, 180, 900, 180]);
+    expect(stages.map(({ steps }) => steps[0].call.waitS)).toEqual([90, 900, 300, 300, 180, 900, 180, 300]);
   });
 
   test('announces the outage in a cluster of two', () => {
@@ -485,7 +492,7 @@ describe.for(['evacuate', 'reboot'])('%s --stop-instances', (name) => {
     };
     const result = plan(request, { hosts });
     const { stages, instancesStopped } = requirePlan(result);
-    expect(STEP_TYPES.evacuate.buildArguments(stages[0].steps[0].call)).toMatchObject({ stop: 'all' });
+    expect(buildEvacuateArguments(stages)).toMatchObject({ stop: 'all' });
     expect([instancesStopped, describeImpact(result).instances]).toEqual([
       2,
       expect.stringMatching(/^2 instances will be stopped/),
@@ -528,7 +535,7 @@ describe('local disks', () => {
   function describeEvacuation(result: PlannerResult) {
     const { stages, operation } = requirePlan(result);
     const { fates } = operation.details.hosts?.[0] ?? operation.details;
-    const { stop } = STEP_TYPES.evacuate.buildArguments(stages[0].steps[0].call);
+    const { stop } = buildEvacuateArguments(stages);
     return { stop, ...Object.fromEntries(fates.map(({ name, fate }) => [name, fate.kind])) };
   }
 

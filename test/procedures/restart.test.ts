@@ -77,7 +77,12 @@ function listStages(result: PlannerResult): readonly string[] {
 }
 
 function reloads(...members: readonly string[]): readonly string[] {
-  return members.flatMap((member) => [`reload ${member} if ok-to-stop`, `await-ready ${member}`]);
+  return members.flatMap((member) => [
+    `record-instances ${member} if ok-to-stop`,
+    `reload ${member} if ok-to-stop`,
+    `await-ready ${member}`,
+    `compare-instances ${member}`,
+  ]);
 }
 
 function listReasons(result: PlannerResult): readonly string[] {

@@ -50,7 +50,9 @@ describe('update-hosts', () => {
     expect(listStages(result).map((stage, index) => `${stage}: ${conditions[index]}`)).toEqual([
       'verify-updates m1: always',
       ...['m2', 'm1'].flatMap((member) => [
-        ...(member === 'm1' ? ['install-updates m1 if cluster-healthy: always'] : []),
+        ...(member === 'm1'
+          ? ['record-instances m1 if cluster-healthy: always', 'install-updates m1 if cluster-healthy: always']
+          : ['record-instances m2 if ok-to-stop: m2']),
         `evacuate ${member} if ok-to-stop: ${member}`,
         `reboot ${member} if ok-to-stop: ${member}`,
         `await-online ${member}: ${member}`,
@@ -58,6 +60,7 @@ describe('update-hosts', () => {
         `restore ${member}: ${member}`,
         expect.stringMatching(`^await-peer .*: ${member}$`),
         `settle ${member}: ${member}`,
+        `compare-instances ${member}: ${member === 'm1' ? 'always' : member}`,
       ]),
       'tidy-updates m2 m1: always',
     ]);
@@ -155,6 +158,7 @@ describe('site checks', () => {
       'reboot m2',
       {},
       [
+        'record-instances',
         'before-stop',
         'evacuate',
         'reboot',
@@ -164,6 +168,7 @@ describe('site checks', () => {
         'await-peer',
         'after-start',
         'settle',
+        'compare-instances',
       ],
     ],
     ['reboot m2', { evacuated: 'm2' }, ['reboot', 'await-online']],

@@ -42,6 +42,7 @@ import { createScenarioActions } from '../../src/simulator/scenario-actions.ts';
 import { setConfig } from '../../src/simulator/tools/cluster-api.ts';
 import { evaluateShell } from '../support/member/probe.ts';
 import type { Call } from './model-call.ts';
+import { printInstanceReadings } from './model-instance-readings.ts';
 import { callTool, createContext, getUnitState } from './model-probe.ts';
 import { getInstanceId, isReady, readRemovalFacts, servesDatabase } from './model-readers.ts';
 import { callSiteCheck } from './model-site-checks.ts';
@@ -413,7 +414,12 @@ const STEPS: Readonly<Record<string, Step>> = {
 };
 
 /** These answer their own postcondition checks. */
-const COMMANDS = { ...UPDATE_COMMANDS, 'site-check': callSiteCheck };
+const COMMANDS = {
+  ...UPDATE_COMMANDS,
+  'site-check': callSiteCheck,
+  'record-instances': printInstanceReadings,
+  'compare-instances': printInstanceReadings,
+};
 
 const EXIT_CODES = {
   done: 0,

@@ -10,6 +10,7 @@ import { requiresBreakGlass } from '../../domain/plan/plan.ts';
 import { listPlannedInstances } from '../../domain/plan/planned-instances.ts';
 import { formatApproveCommand } from '../../messages/cards/plan.ts';
 import { canRetry, findApprovalRequest } from '../../domain/run/admission.ts';
+import { hasLackingInstance, listComparedHosts } from '../../domain/run/host-comparisons.ts';
 import { listHostProgress } from '../../domain/run/host-progress.ts';
 import { findInstanceOutcome, readAchievedProcedure } from '../../domain/run/instance-outcome.ts';
 import {
@@ -36,6 +37,7 @@ import {
   formatRunsTitle,
   RUN_CARD,
 } from '../../messages/cards/run.ts';
+import { formatComparisonResult, listOddGuests } from '../../messages/runs/comparison.ts';
 import { formatMeasuredDowntime } from '../../messages/runs/downtime.ts';
 import { measuredDowntime, measuredWait } from '../../domain/run/downtime.ts';
 import {
@@ -77,6 +79,9 @@ import { toSingleLine } from '../../domain/common/truncate.ts';
 
 export function runData(run: Run): RunData {
   const found = findInstanceOutcome(run);
+  const comparisons = run.steps.flatMap(({ member, note: result }) =>
+    result?.code === 'compared' ? { member, ...result.comparison } : [],
+  );
   return {
     kind: 'run',
     run: run.id,
@@ -91,6 +96,7 @@ export function runData(run: Run): RunData {
     })),
     fates: listPlannedInstances(run.plan),
     ...hostResultsData(run),
+    ...(comparisons.length > 0 && { comparisons }),
     instances: found ? { differing: found.differing, stopped: found.stopped, unread: found.unread } : null,
     ...(run.strategy === 'upgrade' && { upgrade: { downtimeMs: measuredDowntime(run), waitMs: measuredWait(run) } }),
   };
@@ -143,6 +149,7 @@ export function progressBlocks(run: Run, now: number, lines: number = MAX_EXPLAN
     ...hostProgressBlocks(run),
     ...scheduleBlocks(run),
     ...resultBlocks(run),
+    ...comparisonBlocks(run),
     ...cardExplanationBlocks(run, lines),
     ...excludedMemberBlocks(run, run.state === 'paused' ? 'short' : 'full'),
     ...abortBlocks(run),
@@ -264,6 +271,7 @@ export function runDetailMessage(run: Run, now: number, prunedAt: number | null 
     ...excludedMemberBlocks(run, 'full'),
     ...followUpBlocks(run),
     ...resultBlocks(run),
+    ...comparisonBlocks(run),
     ...abortBlocks(run),
     stepsTable(run),
     fields([
@@ -358,6 +366,7 @@ export function getRunTone(run: Run): Tone {
   if (findStartBlock(run) !== undefined) return 'warning';
   const tone = getStateTone(run.state);
   if (tone === 'good' && findInstanceOutcome(run)?.differing[0] !== undefined) return 'warning';
+  if (tone === 'good' && hasLackingInstance(run)) return 'warning';
   if (tone === 'good' && run.explanation?.some((event) => event.code === 'not-in-step') === true) return 'warning';
   if (!requiresBreakGlass(run.plan)) return tone;
   return tone === 'good' ? 'warning' : tone === 'info' ? 'danger' : tone;
@@ -380,6 +389,14 @@ function resultBlocks(run: Run): readonly Block[] {
   const procedure = readAchievedProcedure(run);
   const result = getMessages(procedure).result?.(procedure, run.steps, getPackaging(run.plan));
   return (result ?? '').split('\n').flatMap((line) => (line === '' ? [] : [text(line)]));
+}
+
+/** A run that has not succeeded still names the instances that lack something on its finished hosts. */
+function comparisonBlocks(run: Run): readonly Block[] {
+  const hosts = isEnded(run.state) ? listComparedHosts(run) : [];
+  const isComplete = run.state === 'succeeded' || run.state === 'accepted';
+  const lines = [...listOddGuests(hosts), isComplete ? formatComparisonResult(hosts) : ''];
+  return lines.filter((line) => line !== '').map((line) => text(line));
 }
 
 function getStateTone(state: RunState): Tone {

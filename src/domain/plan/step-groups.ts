@@ -57,6 +57,8 @@ export const GROUP_BY_STEP: Readonly<Record<StepKind, StepGroup | 'any'>> = {
   'await-online': 'any',
   'await-peer': 'any',
   settle: 'any',
+  'record-instances': 'any',
+  'compare-instances': 'any',
   'write-patch': 'database',
   'await-patch-consumed': 'database',
   'remove-patch': 'database',

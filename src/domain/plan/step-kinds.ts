@@ -167,6 +167,10 @@ export type StepParams =
   | { readonly kind: 'await-peer'; readonly peer: MemberName; readonly waitS: number; readonly ifMoved?: true }
   /** Wait until `settleS` have passed since the restore, then check that the member's instances still run. */
   | { readonly kind: 'settle'; readonly run: RunId; readonly settleS: number }
+  /** Store the addresses, connectivity and ports of the member's running instances. The daemon has `waitS` to answer. */
+  | { readonly kind: 'record-instances'; readonly waitS: number }
+  /** Wait up to `waitS` until the instances have what was stored. Fails if most of them then lack the same thing. */
+  | { readonly kind: 'compare-instances'; readonly waitS: number }
   /**
    * Run `systemctl reload`, which replaces the daemon while instances keep running, and wait up to `waitS` for the old
    * daemon to exit. With `kills`, it need not be online, and gets SIGKILL after that time. With `isLeaderOnly`, any

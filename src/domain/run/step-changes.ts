@@ -42,6 +42,8 @@ const CHANGE_BY_STEP: Readonly<Record<StepKind, Change | 'own-report' | null>> =
   'await-online': null,
   'await-peer': null,
   settle: null,
+  'record-instances': null,
+  'compare-instances': null,
   'write-patch': 'counts',
   'await-patch-consumed': null,
   'remove-patch': 'own-report',

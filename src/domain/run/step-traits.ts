@@ -61,6 +61,8 @@ const STEP_TRAITS: Readonly<Record<StepKind, StepTraits>> = {
   'await-online': NEUTRAL,
   'await-peer': NEUTRAL,
   settle: NEUTRAL,
+  'record-instances': NEUTRAL,
+  'compare-instances': NEUTRAL,
   'receive-file': NEUTRAL,
   'reset-database': NEUTRAL,
   'rewrite-raft': NEUTRAL,

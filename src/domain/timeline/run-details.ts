@@ -8,6 +8,7 @@ import type { ClusterName, MemberName } from '../common/ids.ts';
 import type { DaemonPhase, Reachability } from '../observation/observation.ts';
 import type { ChangedFact } from '../plan/plan-params.ts';
 import type { RefusalParams } from '../plan/refusal-params.ts';
+import type { HostComparison } from './host-comparison.ts';
 
 /** The API extension count and schema version in a member's row of the nodes table. */
 interface RecordedVersion {
@@ -180,6 +181,9 @@ export type StepNote =
   /** A polled step was not done within its time limit. `last` is the result of its last check. */
   | { readonly code: 'limit'; readonly seconds: number; readonly last: StepNote }
   | { readonly code: 'attempts'; readonly attempts: number }
+  | { readonly code: 'compared'; readonly comparison: HostComparison }
+  /** There was nothing to compare with, because the step that records the instances was marked as done. */
+  | { readonly code: 'not-compared' }
   /** The step is part of a reboot that was not needed, and was never sent. */
   | { readonly code: 'skipped'; readonly why: SkipReason }
   /** The step was manually marked as done. `by` is the user's display name. */

@@ -4,7 +4,7 @@
  */
 import type { Run, StepState } from '../../domain/run/run.ts';
 import { loadApprovers } from '../approvers.ts';
-import { sendStep } from '../send.ts';
+import { type SendResult, sendStep } from '../send.ts';
 import { keepTimersAhead } from '../lease/upgrade-timers.ts';
 import type { RunContext } from '../run-context.ts';
 import { listRunSteps, type RunStep, type Step, requireStepRecord } from '../../domain/run/steps.ts';
@@ -13,6 +13,7 @@ import { reconcileStep } from './reconcile-step.ts';
 import { isStillOpen, pollStep } from './poll-step.ts';
 import { findPollLimitMs } from '../../lxd/steps.ts';
 import { awaitGate, type ClosedGate, showWait, type SkippedGate } from './gate.ts';
+import { compareWithRecord, recordInstances } from './compare-instances.ts';
 import { skipStages } from './skip-stages.ts';
 import { getStageDecision } from '../../domain/run/skipped-stages.ts';
 
@@ -98,7 +99,7 @@ async function attemptStep(
     }
     const { clock } = context.deps;
     const sentAt = clock.monotonicMs();
-    const sent = await sendStep(context, run, step, approvers);
+    const sent = await performStep(context, run, step, approvers);
     await context.deps.failpoints.hit('after-exec', step);
     if (gate.kind === 'open' && gate.isExplained) await showWait(context, null);
     const pollLimitMs = findPollLimitMs(step);
@@ -122,6 +123,14 @@ async function attemptStep(
     if (reconciled.kind !== 'not-done') return reconciled.kind;
     run = reconciled.run;
   }
+}
+
+function performStep(context: RunContext, run: Run, step: Step, approvers: readonly string[]): Promise<SendResult> {
+  const { call } = step;
+  const send = (): Promise<SendResult> => sendStep(context, run, step, approvers);
+  if (call.kind === 'record-instances') return recordInstances(context, { run, step, send, waitS: call.waitS });
+  if (call.kind === 'compare-instances') return compareWithRecord(context, { run, step, send, waitS: call.waitS });
+  return send();
 }
 
 async function failAfterMaxAttempts(context: RunContext, run: Run, step: Step): Promise<StepState> {

@@ -4,6 +4,7 @@ import { type MemberName, memberNames } from '../../domain/common/ids.ts';
 import { getPackaging } from '../../domain/observation/packaging.ts';
 import type { HostUpdates, StagedPackage } from '../../domain/plan/operations/host-updates.ts';
 import type { StepKind } from '../../domain/plan/step-kinds.ts';
+import { listComparedHosts } from '../../domain/run/host-comparisons.ts';
 import { type HostResult, type Installation, readHostResult } from '../../domain/run/host-results.ts';
 import { readAchievedProcedure } from '../../domain/run/instance-outcome.ts';
 import type { Run } from '../../domain/run/run.ts';
@@ -14,6 +15,7 @@ import { groupHosts } from '../../procedures/update-hosts/package-messages.ts';
 import { capitalize, listAll, listTruncated, plural, shortVersion } from '../../text/grammar.ts';
 import { formatRecordedCountChange, formatRunDecision } from '../cards/run.ts';
 import { formatRunAction } from '../cards/values.ts';
+import { formatComparisonResult } from '../runs/comparison.ts';
 import { type Block, type LabeledValue, table } from './blocks.ts';
 import { formatActor } from './common.ts';
 
@@ -28,6 +30,7 @@ export function listRunResults(run: Run): readonly (string | null)[] {
     decision === '' ? request : `${request} ${decision}.`,
     formatRecordedCountChange(run),
     hasResult ? (getMessages(procedure).result?.(procedure, run.steps, getPackaging(run.plan)) ?? null) : null,
+    formatComparisonResult(listComparedHosts(run)) || null,
   ];
 }
 

@@ -5,12 +5,15 @@ import type { Rejection, StepNote } from '../../domain/timeline/run-details.ts';
 import { formatAddReportedGroup, formatSetupCommand } from '../member-access.ts';
 import { formatDuration } from '../../text/time.ts';
 import { formatUnknownCode } from '../../text/unknown-code.ts';
+import { formatComparisonSummary, listLosses } from './comparison.ts';
 import { explainStepReason } from './reasons.ts';
 import type { Packaging } from '../../domain/observation/packaging.ts';
 
 /** Formats a step result in full, including the raw values that the script printed. */
 export function formatStepNote(note: StepNote, pkg: Packaging): string {
-  return formatResult(note, (one) => formatAnswerInFull(one, pkg));
+  const result = formatResult(note, (one) => formatAnswerInFull(one, pkg));
+  const losses = note.code === 'compared' ? listLosses(note.comparison, Infinity) : [];
+  return losses.length === 0 ? result : `${result}. ${losses.join(' ').slice(0, -1)}`;
 }
 
 /** Formats a step result for a card, without the script's raw output and without advice. */
@@ -30,8 +33,9 @@ function findValues(note: StepNote | null): ScriptAnswer['values'] {
   return result?.code === 'answer' ? result.values : {};
 }
 
-/** Returns the `reason=CODE` that the step's script printed, or an empty string. */
+/** Returns the `reason=CODE` that the step's script printed, or an empty string. A failed comparison has one too. */
 export function findStepReason(note: StepNote | null): string {
+  if (note?.code === 'compared') return note.comparison.fault === null ? '' : 'instances-impaired';
   return findValues(note)['reason'] ?? '';
 }
 
@@ -53,7 +57,7 @@ export function findStepCause(note: StepNote | null, pkg: Packaging): string | n
   if (note === null || note.code === 'transfer-failed') return null;
   const result = unwrapNote(note);
   const cause =
-    isConnectionProblem(result) || result.code === 'cut-off'
+    isConnectionProblem(result) || result.code === 'cut-off' || result.code === 'compared'
       ? formatStepSummary(result, pkg)
       : explainStepReason(findStepReason(result), pkg);
   if (cause === null || note.code !== 'limit') return cause;
@@ -68,6 +72,7 @@ export function listStepEvidence({
   readonly member: string;
   readonly note: StepNote | null;
 }): readonly string[] {
+  if (note?.code === 'compared') return listLosses(note.comparison);
   const values = findValues(note);
   const error = formatMemberError(values);
   return [...(error === '' ? [] : [`${member} reported${error}.`]), ...formatLists(values).map((list) => `${list}.`)];
@@ -159,6 +164,10 @@ function formatResult(note: StepNote, formatAnswer: (answer: ScriptAnswer) => st
       return `after ${formatDuration(note.seconds * 1000)}, ${formatResult(note.last, formatAnswer)}`;
     case 'attempts':
       return `not done after ${note.attempts} attempts`;
+    case 'compared':
+      return formatComparisonSummary(note.comparison);
+    case 'not-compared':
+      return 'not compared, because the earlier state was not recorded';
     case 'skipped':
       return note.why === 'not-due'
         ? 'skipped, because no reboot was due'

@@ -114,6 +114,8 @@ function formatStageTitle({ steps }: PlanStage, pkg: Packaging): string | null {
     return `${call.kills ? 'Replace the unresponsive' : 'Restart'} ${pkg.product} on ${where}`;
   if (call?.kind === 'stop-not-ready') return `Stop ${pkg.product} on ${where}`;
   if (call?.kind === 'start') return `Start ${pkg.product} on ${where}`;
+  if (call?.kind === 'record-instances') return `Record the state of the instances on ${where}`;
+  if (call?.kind === 'compare-instances') return `Compare the instances on ${where} with their earlier state`;
   return call?.kind === 'await-ready' ? `Wait for ${pkg.product} on ${where} to be ready` : null;
 }
 

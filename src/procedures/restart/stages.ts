@@ -1,6 +1,7 @@
 /** The stages of a restart: first the daemons that are down, and then the online ones, one at a time. */
 import type { StepParams } from '../../domain/plan/step-kinds.ts';
 import type { StageGate } from '../../domain/plan/step.ts';
+import { withComparison } from '../shared/comparison-stages.ts';
 import { buildHealingDeferral, findHealingThreshold } from '../shared/healing.ts';
 import type { PlannerContext, ReachedMember } from '../shared/planner-context.ts';
 import {
@@ -62,14 +63,16 @@ function buildRevival(
 /** Automatic healing is off meanwhile, so that LXD does not start a restarting member's instances elsewhere. */
 function buildReloads(context: PlannerContext, online: readonly ReachedMember[]): readonly StageDraft[] {
   const run = getPlanRunId(context);
-  const reloads = online.flatMap((member) => [
-    buildGatedStage([member], 'ok-to-stop', () => ({
-      kind: 'reload',
-      run,
-      waitS: Math.min(MAX_WAIT_S, getExitTimeoutS(member)),
-    })),
-    buildAwaitReadyStage([member], READY_AFTER_START_TIMEOUT_S),
-  ]);
+  const reloads = online.flatMap((member) =>
+    withComparison(member, [
+      buildGatedStage([member], 'ok-to-stop', () => ({
+        kind: 'reload',
+        run,
+        waitS: Math.min(MAX_WAIT_S, getExitTimeoutS(member)),
+      })),
+      buildAwaitReadyStage([member], READY_AFTER_START_TIMEOUT_S),
+    ]),
+  );
   const thresholdS = findHealingThreshold(context);
   if (thresholdS === null) return reloads;
   const members = online.slice(0, 1);

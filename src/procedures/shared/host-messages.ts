@@ -54,6 +54,7 @@ export function describeReboots(
       ...(details.settleS === 0
         ? []
         : [`Each member settles for ${formatDuration(details.settleS * 1000)} after its restore.`]),
+      'The next host waits until the instances have the addresses, connectivity and ports that they had before.',
       ...(holdsRefreshes(plan) ? ['Snap refreshes of LXD are held during the run.'] : []),
     ],
   };
@@ -183,6 +184,8 @@ function getActivities(pkg: Packaging): Readonly<Partial<Record<StepKind, string
     'await-peer': 'reconnecting',
     restore: 'restoring',
     settle: 'settling',
+    'record-instances': 'recording its instances',
+    'compare-instances': 'comparing its instances',
   };
 }
 
@@ -202,7 +205,13 @@ function formatFinishedHost({ isUpdated, isRebooted }: HostProgress): string {
   return isUpdated ? 'updated, not rebooted' : 'not rebooted';
 }
 
-const GATED_STEPS: ReadonlySet<StepKind> = new Set(['install-updates', 'evacuate', 'set-noout', 'reboot']);
+const GATED_STEPS: ReadonlySet<StepKind> = new Set([
+  'record-instances',
+  'install-updates',
+  'evacuate',
+  'set-noout',
+  'reboot',
+]);
 
 function formatActivity(activity: string, step: StepKind, state: HostProgress['state'], runState: RunState): string {
   const isAtGate = state === 'pending' && GATED_STEPS.has(step);

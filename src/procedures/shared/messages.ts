@@ -76,6 +76,8 @@ function getHostStageTitles(pkg: Packaging): Readonly<Partial<Record<StepKind, (
     'await-online': (member) => `Wait for ${pkg.product}, storage pools and networks on ${member}`,
     restore: (member) => `Restore ${member}`,
     settle: (member) => `Let ${member} settle`,
+    'record-instances': (member) => `Record the state of the instances on ${member}`,
+    'compare-instances': (member) => `Compare the instances on ${member} with their earlier state`,
   };
 }
 

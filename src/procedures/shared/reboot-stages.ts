@@ -4,6 +4,7 @@ import { findMaintenanceFacts } from '../../domain/maintenance/stop-checks/gate-
 import type { MaintenanceFacts, OvnDatabaseName } from '../../domain/observation/maintenance-facts.ts';
 import type { EvacuationOptions } from '../../domain/plan/operations/evacuation.ts';
 import type { StepParams } from '../../domain/plan/step-kinds.ts';
+import { withComparison } from './comparison-stages.ts';
 import { buildReconnectStage, buildStateStage, GATE_WAIT_S, getRebootSettings, isEvacuated } from './evacuation.ts';
 import { withHealingDisabled } from './healing.ts';
 import type { PlannerContext, ReachedMember } from './planner-context.ts';
@@ -35,14 +36,20 @@ export function ifRebootDue(hosts: readonly ReachedMember[], drafts: readonly St
   }));
 }
 
+interface RebootChoices {
+  readonly options: EvacuationOptions;
+  readonly isConditional: boolean;
+  readonly changes?: readonly StageDraft[];
+}
+
 /**
  * An unconditional reboot is bound to the boot that the plan saw. A conditional one is not, because its host may reboot
- * and become due again before the start.
+ * and become due again before the start. `changes` come before the reboot, and the comparison covers them too.
  */
 export function buildRebootStages(
   context: PlannerContext,
   host: ReachedMember,
-  { options, isConditional }: { readonly options: EvacuationOptions; readonly isConditional: boolean },
+  { options, isConditional, changes = [] }: RebootChoices,
 ): readonly StageDraft[] {
   const { member } = host;
   const revision = findRevision(host);
@@ -92,7 +99,8 @@ export function buildRebootStages(
     ...buildAfterRebootStages(host, run, facts),
     ...(isEvacuated(host) ? [] : restoring),
   ];
-  return isConditional ? ifRebootDue(members, stages) : stages;
+  const all = [...changes, ...(isConditional ? ifRebootDue(members, stages) : stages)];
+  return isEvacuated(host) ? all : withComparison(host, all, settleS);
 }
 
 /** Timeouts in seconds. Ceph has to copy what was written while the OSDs were down. */

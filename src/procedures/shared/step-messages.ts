@@ -118,6 +118,10 @@ export function formatStepTypeTitle(strategy: RunType, call: StepParams, pkg: Pa
       return 'Restore the member';
     case 'settle':
       return 'Wait for the settle time and check the instances';
+    case 'record-instances':
+      return "Record the instances' addresses, connectivity and ports";
+    case 'compare-instances':
+      return 'Compare the instances with their earlier state';
     case 'healing-off':
       return 'Disable automatic healing';
     case 'dump-database':

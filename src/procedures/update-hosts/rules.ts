@@ -107,10 +107,9 @@ function buildStages(context: PlannerContext, request: UpdateRequest): readonly 
       paramsFor: (host) => ({ kind: 'verify-updates', sha256: hashPackageList(listPackages(host)) }),
     },
     ...withRebootProtection(context, [
-      ...hosts.flatMap((host) => [
-        buildInstallStage(host),
-        ...buildRebootStages(context, host, { options, isConditional: true }),
-      ]),
+      ...hosts.flatMap((host) =>
+        buildRebootStages(context, host, { options, isConditional: true, changes: [buildInstallStage(host)] }),
+      ),
       { members: hosts, paramsFor: () => ({ kind: 'tidy-updates' }) },
     ]),
   ];

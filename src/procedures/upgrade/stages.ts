@@ -2,10 +2,16 @@
 import { isOnline } from '../../domain/cluster/liveness.ts';
 import { STOP_GATE_WAIT_S } from '../../domain/run/step-traits.ts';
 import { buildBackupStage, getPlanRunId, type StageDraft } from '../shared/stage-drafts.ts';
+import { buildCompareStage, buildRecordStage } from '../shared/comparison-stages.ts';
 import { withHealingDisabled } from '../shared/healing.ts';
 import { listStuckMembers, type VersionChange } from '../shared/version-change.ts';
 import { buildRowFixStages } from '../shared/version-change-stages.ts';
-import { type PlannerContext, type ReachedMember, selectApprovedOrFirst } from '../shared/planner-context.ts';
+import {
+  listApprovedMembers,
+  type PlannerContext,
+  type ReachedMember,
+  selectApprovedOrFirst,
+} from '../shared/planner-context.ts';
 import { type UpgradeBatch, planBatches } from './order.ts';
 import { leavesHealingOn, losesHealing } from './preflight.ts';
 import { listMembersToHold, listUnconfigured, requireStaged, requireStagedChange } from './target.ts';
@@ -39,6 +45,10 @@ export function buildUpgradeStages(context: PlannerContext): readonly StageDraft
   );
   // Their apt may still be waiting for the other members, so it can only be finished after those.
   const unfinished = listUnconfigured(context).filter((one) => !change.changing.some(({ member }) => member === one));
+  const compared =
+    context.input.approved === undefined
+      ? context.reached.filter(isOnline)
+      : listApprovedMembers(context, 'record-instances').flat();
   const drafts = withHealingDisabled(context, [
     buildBackupStage(context, run, false),
     { members: dumper === null ? [] : [dumper], paramsFor: () => ({ kind: 'dump-database', run }) },
@@ -51,6 +61,7 @@ export function buildUpgradeStages(context: PlannerContext): readonly StageDraft
       }),
     },
     buildCheckStagedStage(context.reached),
+    buildRecordStage(compared),
     {
       members: context.reached,
       paramsFor: (member) => ({
@@ -68,6 +79,8 @@ export function buildUpgradeStages(context: PlannerContext): readonly StageDraft
       members: context.reached,
       paramsFor: ({ member }) => ({ kind: 'check-resources', member, waitS: RESOURCES_TIMEOUT_S }),
     },
+    // An upgraded member that waits for the others has not set up its networks yet, so all are compared at the end.
+    buildCompareStage(compared),
     {
       members: context.reached,
       paramsFor: (member) => ({

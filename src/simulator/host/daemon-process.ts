@@ -30,6 +30,8 @@ while :; do
 done`;
 
 /** Each invocation of a snap app gets its own cgroup scope, which is how snapd detects running apps. */
+/** The start of a container's /proc/net/tcp. */
+const LISTENING_SSHD = '  sl  local_address rem_address   st\n   0: 00000000:0016 00000000:0000 0A\n';
 const SESSION_SCOPE = '/user.slice/user-1000.slice/user@1000.service/app.slice/snap.lxd.lxc';
 
 export interface ProcessEvents {
@@ -66,6 +68,10 @@ export function createProcesses(layout: SimulatorLayout, events: ProcessEvents):
     writeFileSync(join(entry, 'comm'), `${comm}\n`);
     writeStat(member, pid, comm, pid === member.daemon?.pid && member.daemon.frozen === true ? 'T' : 'S');
     if (comm === 'lxc') writeFileSync(join(entry, 'cgroup'), `0::${SESSION_SCOPE}-${String(pid)}.scope\n`);
+    if (cmdline[0]?.startsWith('[lxc monitor]') === true) {
+      mkdirSync(join(entry, 'net'), { recursive: true });
+      writeFileSync(join(entry, 'net', 'tcp'), LISTENING_SSHD);
+    }
     return entry;
   }
 

@@ -27,6 +27,7 @@ export const FORWARDED_TOOLS: readonly string[] = [
   'systemd-run',
   'curl',
   'sqlite3',
+  'nsenter',
   'pgrep',
   'kill',
 ];

@@ -150,7 +150,11 @@ export interface Instance {
   devices?: Readonly<Record<string, Readonly<Record<string, string>>>>;
   /** An injected fault: this many attempts to move the instance will fail. */
   failedMoves?: number;
+  /** An injected fault of this guest alone. */
+  lacks?: InstanceLack;
 }
+
+export type InstanceLack = 'address' | 'connectivity' | 'ports';
 
 /** A user's request about an instance. `exec` is a session, which stays open for the duration. */
 export type UserRequest = { readonly instance: string; readonly durationMs: number } & (
@@ -330,6 +334,8 @@ interface InjectedFaults {
   poolMissing?: boolean;
   /** A faulty stop script shuts the instances down whenever the daemon is told to exit. They start again with it. */
   stopEndsInstances?: boolean;
+  /** Every instance that runs on this host lacks this. */
+  instancesLack?: InstanceLack;
   /** The host stays off after a reboot. */
   failsToBoot?: boolean;
   /** Strikes the next installation of packages, and only that one. */

@@ -16,6 +16,7 @@ export function connectToPeer({ world, member }: ToolContext, { url, values, lim
   const result = peer === undefined ? 'no-route' : connect(member, peer);
   const hasHandshake = result === 'connected' || result === 'stalled';
   const out = (values.get('-w') ?? '')
+    .replace('%{remote_ip}', address.replace(/:\d+$/, ''))
     .replace('%{time_connect}', hasHandshake || result === 'no-handshake' ? '0.000200' : '0.000000')
     .replace('%{time_appconnect}', hasHandshake ? '0.010000' : '0.000000');
   if (values.has('--interface') && member.faults.addressLost === true) {

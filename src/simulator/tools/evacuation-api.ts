@@ -1,6 +1,7 @@
 /** The part of the simulated API that evacuates and restores a member, and reports on the instances that it moves. */
 import { hasKeys, parseJsonAs } from '../json.ts';
 import { beginStateChange, findInstance, runInstanceStart, runOfflineMove } from '../model/evacuation.ts';
+import { describeInterface } from '../model/instance-network.ts';
 import { listMemberOperations } from '../model/operations.ts';
 import type { Instance, MemberOperation, SimulatedMember } from '../model/types.ts';
 import type { World } from '../model/world.ts';
@@ -38,6 +39,7 @@ export function serveEvacuation(world: World, { method, path, body }: ApiCall): 
   }
   if (collection === 'operations' && second === 'wait') return awaitOperation(world, first);
   const target = world.state.members.find(({ name }) => name === url.searchParams.get('target'));
+  if (collection === 'instances' && second === 'state' && method === 'GET') return serveInstanceState(world, first);
   if (collection === 'instances' && first !== '') return serveInstance(world, first, { method, body }, target);
   return collection === undefined && target !== undefined && !isOnline(target)
     ? refuse(500, NO_EVENT_CONNECTION)
@@ -125,6 +127,14 @@ function serveInstance(
     kind: 'metadata',
     metadata: { name, description: '', type: instance.kind, ...status, location: member.name },
   };
+}
+
+function serveInstanceState(world: World, name: string): ApiAnswer {
+  const found = findInstance(world, name);
+  if (found === null) return refuse(404, 'Instance not found');
+  const { pid } = found.instance;
+  const network = pid === null ? null : { eth0: describeInterface(found.member, found.instance) };
+  return { kind: 'metadata', metadata: { network, pid: pid ?? 0, processes: pid === null ? 0 : 1 } };
 }
 
 function isOnline({ daemon, faults }: SimulatedMember): boolean {

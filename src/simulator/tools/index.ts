@@ -9,6 +9,7 @@ import { journalctl } from './journalctl.ts';
 import { kill } from './kill.ts';
 import { lxc } from './lxc.ts';
 import { lxd } from './lxd.ts';
+import { nsenter } from './nsenter.ts';
 import { pgrep } from './pgrep.ts';
 import { snap } from './snap.ts';
 import { sqlite } from './sqlite.ts';
@@ -38,6 +39,7 @@ const COMMON_TOOLS = {
   journalctl,
   curl,
   sqlite3: sqlite,
+  nsenter,
   pgrep,
   kill,
 };

@@ -65,6 +65,8 @@ const FAKE_STEP_KINDS = [
   'tidy-upgrade',
   'install-staged',
   'check-resources',
+  'record-instances',
+  'compare-instances',
   'check-upgraded',
   'start',
   'reload',
@@ -145,6 +147,8 @@ export function applyFakeStep(world: FakeLxd, member: FakeMember, step: StepPara
       runStartupRound(world, now);
       return 0;
     case 'check-resources':
+    case 'record-instances':
+    case 'compare-instances':
       return member.daemon === 'serving' ? 0 : 5;
     case 'check-upgraded':
       return isRefreshed(member, step.revision) ? 0 : 5;
@@ -215,6 +219,8 @@ export function isFakeStepDone(world: FakeLxd, member: FakeMember, step: StepPar
     case 'check-staged':
     case 'check-upgraded':
     case 'check-resources':
+    case 'record-instances':
+    case 'compare-instances':
       return false;
     case 'prepare-upgrade':
       return member.prepared;
