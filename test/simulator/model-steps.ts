@@ -8,21 +8,15 @@ import { getPackaging } from '../../src/domain/observation/packaging.ts';
 import type { ExecOutcome, ExecRequest } from '../../src/ports/transport.ts';
 import { killDaemon } from '../../src/simulator/model/advance.ts';
 import { updateClusterCertificate, writeKeyPair } from '../../src/simulator/model/certificates.ts';
-import {
-  beginStateChange,
-  getRootPool,
-  runInstanceStart,
-  runOfflineMove,
-  withoutKey,
-} from '../../src/simulator/model/evacuation.ts';
+import { runInstanceStart, runOfflineMove } from '../../src/simulator/model/evacuation.ts';
 import { createKeyPair } from '../../src/simulator/model/key-pair.ts';
 import { listRaftNodes, loadLocalDatabase } from '../../src/simulator/model/local-database.ts';
 import { removeMember } from '../../src/simulator/model/membership.ts';
-import { listMemberOperations, listRunningOperations } from '../../src/simulator/model/operations.ts';
-import { getBootId, requestReboot } from '../../src/simulator/model/reboot.ts';
+import { listMemberOperations } from '../../src/simulator/model/operations.ts';
+import { getBootId } from '../../src/simulator/model/reboot.ts';
 import { recoverFromQuorumLoss } from '../../src/simulator/model/recovery.ts';
-import { isEvacuated, listNodeRows } from '../../src/simulator/model/tables.ts';
-import type { MemberOperation, SimulatedMember } from '../../src/simulator/model/types.ts';
+import { listNodeRows } from '../../src/simulator/model/tables.ts';
+import type { SimulatedMember } from '../../src/simulator/model/types.ts';
 import {
   reloadUnit,
   startShutdownUnit,
@@ -43,6 +37,7 @@ import { setConfig } from '../../src/simulator/tools/cluster-api.ts';
 import { evaluateShell } from '../support/member/probe.ts';
 import type { Call } from './model-call.ts';
 import { printInstanceReadings } from './model-instance-readings.ts';
+import { awaitOnline, changeMemberState, getPlannedBoot, reboot, settle } from './model-maintenance.ts';
 import { callTool, createContext, getUnitState } from './model-probe.ts';
 import { getInstanceId, isReady, readRemovalFacts, servesDatabase } from './model-readers.ts';
 import { callSiteCheck } from './model-site-checks.ts';
@@ -125,44 +120,6 @@ function findSignOfLife(call: Call, { mayRefuse }): Outcome {
   return ports[0].state === 'answers' ? 'failed reason=member-answers' : undefined;
 }
 
-function isRunningStateChange({ action, endedAt }: MemberOperation): boolean {
-  return endedAt === null && (action === 'evacuate' || action === 'restore');
-}
-
-/** Gives the instances of the step's scope `cluster.evacuate=stop`, and returns a function that reverts that. */
-function keepInstancesInPlace({ member, args }: Call): () => void {
-  const kept = listRecordedInstances(member)
-    .filter((instance) => args.stop === 'all' || (args.stop === 'local' && getRootPool(instance) === 'local'))
-    .map((instance) => ({ instance, mode: instance.config?.['cluster.evacuate'] }));
-  for (const { instance } of kept) instance.config = { ...instance.config, 'cluster.evacuate': 'stop' };
-  return () => {
-    for (const { instance, mode } of kept)
-      instance.config = { ...withoutKey(instance, 'cluster.evacuate'), ...(mode && { 'cluster.evacuate': mode }) };
-  };
-}
-
-function changeMemberState(action: 'evacuate' | 'restore'): Step {
-  const hasState = (call: Call, one: typeof action): boolean =>
-    isEvacuated(getGroup(call.world.state, call.member).database, call.member.name) === (one === 'evacuate');
-  return {
-    writesFiles: true,
-    async run(call) {
-      if (listMemberOperations(call.world).some(isRunningStateChange)) return 'failed reason=maintenance-running';
-      // LXD restores only an evacuated member.
-      for (const one of action === 'restore' ? (['evacuate', action] as const) : [action]) {
-        if (!isOnline(call)) return 'refused reason=not-serving';
-        if (hasState(call, one)) continue;
-        const revertModes = keepInstancesInPlace(call);
-        const operation = beginStateChange(call.world, call.member, one);
-        await call.until(() => !listRunningOperations(call.world, call.member).includes(operation), 60);
-        revertModes();
-        if (operation.endedAt === null || operation.error !== null) return `failed reason=${action}-failed`;
-      }
-      return undefined;
-    },
-  };
-}
-
 function setHealing(call: Call, seconds: string): Outcome {
   if (!isOnline(call)) return 'refused reason=not-serving';
   setConfig(
@@ -204,9 +161,31 @@ function reportReadiness({ world, member }: Call): readonly string[] {
   ];
 }
 
-/** Without the argument, it is the boot in which the run first requested the reboot. */
-function getPlannedBoot({ world, member, disk, args, directory }: Call): string {
-  return args.boot ?? disk.read(`${directory}/boot`) ?? getBootId(world, member);
+const SAVED_STORE = 'saved-store';
+/** It marks a blocked store as Lockstep's. */
+const STORE_TIMER = 'etc/systemd/system/lockstep-store.timer';
+
+function prepareUpgrade({ member, disk }: Call): Outcome {
+  if (!getPackaging(member).hasSnapd) return undefined;
+  const isOperators = member.host.settings['store.access'] === 'offline' && disk.read(STORE_TIMER) === null;
+  disk.write(SAVED_STORE, isOperators ? 'closed' : 'ours');
+  if (!isOperators) disk.write(STORE_TIMER, '');
+  member.host.settings['store.access'] = 'offline';
+  return `done store=${disk.read(SAVED_STORE)}`;
+}
+
+/** Mirrors `restore_store_access`. */
+function tidyUpgrade(call: Call): Outcome {
+  const { member, disk, args } = call;
+  const savedStore = disk.read(SAVED_STORE);
+  disk.remove(SAVED_STORE);
+  if (savedStore !== 'ours') return undefined;
+  const versions = new Set(listRows(call).map(({ schema, extensions }) => `${schema} ${extensions}`));
+  if (args['keep-store-blocked'] === undefined && isOnline(call) && versions.size === 1) {
+    member.host.settings['store.access'] = '';
+    disk.remove(STORE_TIMER);
+  }
+  return member.host.settings['store.access'] === 'offline' ? 'done store=closed' : undefined;
 }
 
 const STEPS: Readonly<Record<string, Step>> = {
@@ -339,30 +318,18 @@ const STEPS: Readonly<Record<string, Step>> = {
   'set-hold': { run: ({ member, args }) => void (member.held = args.held === 'yes') },
   'hold-refreshes': { run: ({ member }) => void (member.held = true) },
   'release-hold': { run: ({ member }) => void (member.held = false) },
-  evacuate: changeMemberState('evacuate'),
-  restore: changeMemberState('restore'),
+  evacuate: { writesFiles: true, run: (call) => changeMemberState(call, 'evacuate') },
+  restore: { writesFiles: true, run: (call) => changeMemberState(call, 'restore') },
   reboot: {
     isPolled: true,
     writesFiles: true,
     isDone: (call) => getBootId(call.world, call.member) !== getPlannedBoot(call),
-    run(call) {
-      call.disk.write(`${call.directory}/boot`, getPlannedBoot(call));
-      requestReboot(call.world, call.member);
-    },
-  },
-  'await-online': {
-    isPolled: true,
-    isDone: (call) =>
-      isOnline(call) &&
-      listRows(call).some(
-        ({ name, heartbeat }) => name === call.member.name && heartbeat >= call.member.daemon.startedAt,
-      ),
+    run: reboot,
   },
   'await-peer': {
     isPolled: true,
     isDone: (call) => isOnline(call) && servesDatabase(call.world, requireMember(call.world.state, call.args.member)),
   },
-  settle: NO_EFFECT,
   'run-sql': {
     run({ world, args }) {
       for (const [target, schema, rows, old] of args.updates.split('/').map((update) => update.split(':')))
@@ -379,14 +346,14 @@ const STEPS: Readonly<Record<string, Step>> = {
   refresh: { run: changeRevision },
   'check-refreshed': NO_EFFECT,
   'check-staged': NO_EFFECT,
-  'prepare-upgrade': { run: ({ member }) => void (member.host.settings['store.access'] = 'offline') },
+  'prepare-upgrade': { run: prepareUpgrade },
   'install-staged': { run: changeRevision },
   'check-upgraded': {
     isDone: ({ member, args }) => member.daemon?.revision === args.revision,
     report: reportReadiness,
   },
   'check-resources': { isDone: isOnline },
-  'tidy-upgrade': { run: ({ member }) => void (member.host.settings['store.access'] = '') },
+  'tidy-upgrade': { run: tidyUpgrade },
   'stage-certificate': {
     writesFiles: true,
     run(call) {
@@ -417,6 +384,8 @@ const STEPS: Readonly<Record<string, Step>> = {
 const COMMANDS = {
   ...UPDATE_COMMANDS,
   'site-check': callSiteCheck,
+  'await-online': awaitOnline,
+  settle,
   'record-instances': printInstanceReadings,
   'compare-instances': printInstanceReadings,
 };

@@ -17,7 +17,7 @@ import { openDatabaseFiles } from './recovery.ts';
 import { runStartupCheck } from './startup-check.ts';
 import { getConfigValue, getSchemaVersion, isEvacuated, VOTER } from './tables.ts';
 import type { Daemon, DaemonSignal, Instance, SimulatedMember } from './types.ts';
-import { mountPool, retryPool } from './warnings.ts';
+import { mountPool, retryPool, startNetwork } from './warnings.ts';
 import {
   listRecordedInstances,
   nextRandomInt,
@@ -239,9 +239,10 @@ export function onReady(
   if (member.unit.sub === 'start-post') Object.assign(member.unit, { active: 'active', sub: 'running' });
   deleteOperations(world, member);
   mountPool(world, member);
+  startNetwork(world, member);
   const { database, leader } = getGroup(world.state, member);
   for (const instance of isEvacuated(database, member.name) ? [] : member.instances) {
-    if (!instance.autostart || instance.pid !== null) continue;
+    if (!instance.autostart || instance.pid !== null || findStartError(member, instance) !== null) continue;
     startInstance(world, member, instance);
     recordImpact(world, member, `instance-started ${instance.name}`);
   }
@@ -250,6 +251,15 @@ export function onReady(
   if (leader === member.name) runHeartbeat(world);
   const [signal] = daemon.queued.splice(0);
   if (signal !== undefined) signalDaemon(world, member, signal);
+}
+
+/** Returns LXD's error if a bad update keeps the instance from starting on this member. */
+export function findStartError({ packages }: SimulatedMember, { kind, devices }: Instance): string | null {
+  const harm = packages?.harm;
+  if (harm === 'containers' && kind === 'container') return 'Failed to run: forkstart: exit status 1';
+  if (harm === 'pool' && (devices?.['root']?.['pool'] ?? 'local') === 'local')
+    return 'Storage pool "local" unavailable on this server';
+  return harm === 'network' ? 'Network "lxdbr0" unavailable on this server' : null;
 }
 
 export function startInstance(world: World, member: SimulatedMember, instance: Instance): void {

@@ -2,13 +2,13 @@
  * Evacuation and restore of a simulated member, as LXD 5.21 performs them: the member's state changes first, the
  * instances are handled one at a time, and a failure resets the state but undoes no move.
  */
-import { endInstances, startInstance } from './daemon.ts';
+import { endInstances, findStartError, startInstance } from './daemon.ts';
 import { addOperation, endOperation } from './operations.ts';
 import { isEvacuated, listNodeRows, mapNodes } from './tables.ts';
 import type { Instance, MemberOperation, SimulatedMember } from './types.ts';
 import { listRecordedInstances, getGroup, recordImpact, requireMember, schedule, type World } from './world.ts';
 
-const ORIGIN_KEY = 'volatile.evacuate.origin';
+export const ORIGIN_KEY = 'volatile.evacuate.origin';
 export const POWER_KEY = 'volatile.last_state.power';
 
 /** The time that LXD needs for each instance, in ms. */
@@ -44,8 +44,8 @@ export function beginStateChange(
 export function runInstanceStart(world: World, member: SimulatedMember, instance: Instance): MemberOperation {
   const operation = addOperation(world, member, 'start', []);
   const isRefused = isEvacuated(getGroup(world.state, member).database, member.name);
-  if (!isRefused && instance.pid === null) startAndRecord(world, member, instance);
-  endOperation(world, operation, isRefused ? 'Cluster member is evacuated' : null);
+  const error = !isRefused && instance.pid === null ? startAndRecord(world, member, instance) : null;
+  endOperation(world, operation, isRefused ? 'Cluster member is evacuated' : error);
   return operation;
 }
 
@@ -159,14 +159,13 @@ function evacuateInstance(
   if (mode === 'stop' || !canMigrate(instance) || target === undefined) return null;
   instance.config = { [ORIGIN_KEY]: member.name, ...instance.config };
   const error = moveInstance(member, target, instance);
-  if (error === null && (wasRunning || instance.autostart)) startAndRecord(world, target, instance);
-  return error;
+  return error === null && (wasRunning || instance.autostart) ? startAndRecord(world, target, instance) : error;
 }
 
 function restoreInstance(world: World, origin: SimulatedMember, { member, instance }: LocatedInstance): string | null {
   if (member === origin) {
-    if (instance.pid === null && instance.config?.[POWER_KEY] === 'RUNNING') startAndRecord(world, origin, instance);
-    return null;
+    const mustStart = instance.pid === null && instance.config?.[POWER_KEY] === 'RUNNING';
+    return mustStart ? startAndRecord(world, origin, instance) : null;
   }
   if (!isOnline(member)) return `Failed getting instance "${instance.name}": Unable to connect to: ${member.address}`;
   const wasRunning = instance.pid !== null;
@@ -174,8 +173,7 @@ function restoreInstance(world: World, origin: SimulatedMember, { member, instan
   const error = moveInstance(member, origin, instance);
   if (error !== null) return error;
   instance.config = withoutKey(instance, ORIGIN_KEY);
-  if (wasRunning) startAndRecord(world, origin, instance);
-  return null;
+  return wasRunning ? startAndRecord(world, origin, instance) : null;
 }
 
 function canMigrate({ config, devices = {} }: Instance): boolean {
@@ -197,7 +195,10 @@ export function moveInstance(from: SimulatedMember, to: SimulatedMember, instanc
   return null;
 }
 
-export function startAndRecord(world: World, member: SimulatedMember, instance: Instance): void {
+/** Returns LXD's error, or null on success. */
+export function startAndRecord(world: World, member: SimulatedMember, instance: Instance): string | null {
+  const error = findStartError(member, instance);
+  if (error !== null) return `Failed to start instance "${instance.name}": ${error}`;
   // LXD finds a stray copy running.
   const stray = member.instances.find(({ name, isStray }) => isStray === true && name === instance.name);
   member.instances = member.instances.filter((one) => one !== stray);
@@ -206,6 +207,7 @@ export function startAndRecord(world: World, member: SimulatedMember, instance: 
   instance.autostart = true;
   instance.config = withoutKey(instance, POWER_KEY);
   recordImpact(world, member, `instance-started ${instance.name}`);
+  return null;
 }
 
 function stop(world: World, member: SimulatedMember, instance: Instance): void {

@@ -127,10 +127,10 @@ export function beginInstallation(world: World, member: SimulatedMember, offers:
 }
 
 function unpack(world: World, member: SimulatedMember, offer: PackageOffer): void {
-  const { name, version, changedFile } = offer;
+  const { name, version, changedFile, harm } = offer;
   const packages = getPackages(member);
   const service = packages.installed[name]?.service;
-  packages.installed[name] = { ...packages.installed[name], version, isUnfinished: true };
+  packages.installed[name] = { ...packages.installed[name], version, harm, isUnfinished: true };
   if (service !== undefined) packages.outdatedServices = [...new Set([...packages.outdatedServices, service])];
   if (changedFile !== undefined) world.disk(member).write(`${changedFile}.dpkg-dist`, '');
   const kernel = KERNEL_PACKAGE.exec(name)?.[1];
@@ -183,9 +183,12 @@ export function interruptInstallation(member: SimulatedMember): void {
   if (packages.isInstalling) Object.assign(packages, { isInstalling: false, error: 'interrupted' });
 }
 
-/** A boot loads the newest kernel, and the current files of every service. */
+/** A boot loads the default kernel, and the current files of every service. */
 export function loadInstalledFiles(member: SimulatedMember): void {
   const packages = getPackages(member);
-  packages.runningKernel = packages.kernels.at(-1)?.version ?? packages.runningKernel;
+  packages.runningKernel = packages.defaultKernel ?? packages.kernels.at(-1)?.version ?? packages.runningKernel;
+  packages.harm = Object.entries(packages.installed)
+    .filter(([name]) => !KERNEL_PACKAGE.test(name) || name === `linux-image-${packages.runningKernel}`)
+    .find(([, { harm }]) => harm !== undefined)?.[1].harm;
   packages.outdatedServices = [];
 }

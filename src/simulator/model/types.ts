@@ -250,6 +250,9 @@ interface HostState {
   transientUnits?: readonly string[];
 }
 
+/** What a bad kernel or package breaks on a host that has booted with it. */
+export type Harm = 'containers' | 'pool' | 'network';
+
 /** The newest version of a package on the mirror. */
 export interface PackageOffer {
   readonly name: string;
@@ -261,6 +264,7 @@ export interface PackageOffer {
   readonly needs?: string;
   /** A configuration file that both this version and the administrator have changed. */
   readonly changedFile?: string;
+  readonly harm?: Harm;
 }
 
 interface InstalledPackage {
@@ -269,6 +273,7 @@ interface InstalledPackage {
   readonly service?: string;
   isHeld?: true;
   isUnfinished?: true;
+  readonly harm?: Harm | undefined;
 }
 
 interface Kernel {
@@ -287,6 +292,10 @@ export interface HostPackages {
   /** Oldest first. */
   readonly kernels: Kernel[];
   runningKernel: string;
+  /** The boot loader's default, if that is not the newest kernel. */
+  defaultKernel?: string;
+  /** The harm of the kernel and the packages with which the host has booted. */
+  harm?: Harm | undefined;
   /** The services that still run a replaced library. */
   outdatedServices: readonly string[];
   isInstalling: boolean;

@@ -88,8 +88,7 @@ function applyRequest(world: World, member: SimulatedMember, request: UserReques
   if (instance === undefined) return NOT_FOUND;
   switch (request.kind) {
     case 'start':
-      startAndRecord(world, member, instance);
-      return null;
+      return startAndRecord(world, member, instance);
     case 'stop':
     case 'restart':
       stopOnRequest(world, member, instance);

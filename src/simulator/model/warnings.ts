@@ -1,4 +1,4 @@
-/** LXD's `warnings` table, and the storage pool that raises a warning while its directory is missing. */
+/** LXD's `warnings` table, and the storage pool and network that raise a warning while they are unavailable. */
 import { getPackaging } from '../../domain/observation/packaging.ts';
 import { formatHeartbeatTime } from './log-messages.ts';
 import type { SqlRow } from './sql.ts';
@@ -14,6 +14,7 @@ interface WarningKey {
 
 export const OFFLINE_MEMBER = 21;
 const POOL_UNAVAILABLE: WarningKey = { type_code: 24, entity_id: 1 };
+const NETWORK_UNAVAILABLE: WarningKey = { type_code: 20, entity_id: 1 };
 const NEW = 1;
 const RESOLVED = 3;
 const POOL_RETRY_MS = 60_000;
@@ -78,7 +79,7 @@ export function resolveWarning(state: SimulatedCluster, member: SimulatedMember,
 
 /** Mounts the storage pool, as LXD does when it starts. */
 export function mountPool(world: World, member: SimulatedMember): void {
-  if (member.faults.poolMissing !== true) {
+  if (member.faults.poolMissing !== true && member.packages?.harm !== 'pool') {
     resolveWarning(world.state, member, POOL_UNAVAILABLE);
     return;
   }
@@ -88,9 +89,15 @@ export function mountPool(world: World, member: SimulatedMember): void {
   raiseWarning(world.state, member, POOL_UNAVAILABLE, err);
 }
 
-/** Whether the member's last attempt to mount the pool has failed. */
-export function isPoolUnavailable(state: SimulatedCluster, member: SimulatedMember): boolean {
-  const warning = findWarning(state, member, POOL_UNAVAILABLE);
+/** Creates the bridge, as LXD does when it starts. */
+export function startNetwork({ state }: World, member: SimulatedMember): void {
+  if (member.packages?.harm !== 'network') resolveWarning(state, member, NETWORK_UNAVAILABLE);
+  else raiseWarning(state, member, NETWORK_UNAVAILABLE, 'Failed starting: Unknown device type');
+}
+
+/** Whether the member's last attempt to bring up the pool or the network has failed. */
+export function isUnavailable(state: SimulatedCluster, member: SimulatedMember, resource: 'pool' | 'network'): boolean {
+  const warning = findWarning(state, member, resource === 'pool' ? POOL_UNAVAILABLE : NETWORK_UNAVAILABLE);
   return warning !== undefined && warning['status'] !== RESOLVED;
 }
 

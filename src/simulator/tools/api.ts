@@ -9,7 +9,7 @@ import { canWrite } from '../model/raft.ts';
 import { executeSql, SqlError, type SqlDatabase, type SqlResult } from '../model/sql.ts';
 import type { Daemon } from '../model/types.ts';
 import { startUnit } from '../model/unit.ts';
-import { isPoolUnavailable } from '../model/warnings.ts';
+import { isUnavailable } from '../model/warnings.ts';
 import { getGroup, logFromDaemon, requireBuild } from '../model/world.ts';
 import { serveDisasterRecovery } from './disaster-api.ts';
 import { serveEvacuation } from './evacuation-api.ts';
@@ -129,8 +129,8 @@ function serveResource({ world: { state } }: ToolContext, url: string): ApiResul
   if (listed.length > 0) return success(listed.map((one) => `/1.0/${one}`));
   if (!RESOURCES.includes(path)) return null;
   const target = state.members.find(({ name }) => name === new URLSearchParams(query).get('target'));
-  const isUnavailable = path === POOL && target !== undefined && isPoolUnavailable(state, target);
-  return success({ name: path.split('/')[1], status: isUnavailable ? 'Unavailable' : 'Created' });
+  const isDown = target !== undefined && isUnavailable(state, target, path === POOL ? 'pool' : 'network');
+  return success({ name: path.split('/')[1], status: isDown ? 'Unavailable' : 'Created' });
 }
 
 function serveSql(context: ToolContext, body: string, daemon: Daemon, startedAt: number): ApiResult | null {
