@@ -63,7 +63,7 @@ async function executeStages(context: RunContext): Promise<RunOutcome> {
 
     const steps = remaining.filter((step) => step.stage === stage);
     const result = await runSteps(context, run, steps);
-    if (context.draining.aborted || result.kind === 'skipped') continue;
+    if (context.draining.aborted || result.kind === 'skipped' || result.kind === 'deferred') continue;
     if (result.kind === 'closed') return { kind: 'paused', why: result.why };
     if (result.kind === 'done') {
       await recordStageDone(context, run, stage);

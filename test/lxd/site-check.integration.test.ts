@@ -28,14 +28,32 @@ function createMember(script) {
   return root;
 }
 
-test('gets the run and the running instances, and is not repeated after a success', () => {
+test('gets the run and the running instances, and is not repeated by the postcondition check', () => {
   const root = createMember('');
   expect(readMaintenanceFacts(root).siteChecks).toEqual([{ name: 'before-stop', state: 'ready' }]);
   expect(runPostconditionCheck(root, STEP)).toBe('not-done');
   expect(runStep(root, STEP)).toMatchObject({ status: 'done' });
-  expect(runStep(root, STEP)).toMatchObject({ status: 'done' });
   expect(runPostconditionCheck(root, STEP)).toBe('done');
   expect(root.read('called')).toBe(`${RUN} default/web1 shop/db1\n`);
+});
+
+test('is called again after a success, and can then fail', () => {
+  const root = createMember('[ ! -e "$LOCKSTEP_ROOT/lags" ]');
+  expect(runStep(root, STEP)).toMatchObject({ status: 'done' });
+  root.put('lags', '');
+  expect(runStep(root, STEP)).toMatchObject({ status: 'failed', values: { reason: 'site-check-failed' } });
+});
+
+test.each([
+  ['before-stop', '4 minutes', 'done'],
+  ['before-stop', '8 hours', 'not-done'],
+  ['after-start', '8 hours', 'done'],
+])('a success of %s that is %s old is %s', (name, age, result) => {
+  const root = createMember('');
+  root.put(`etc/lockstep/checks/${name}`, '#!/bin/sh\n', 0o755);
+  expect(runStep(root, { ...STEP, name })).toMatchObject({ status: 'done' });
+  root.run(`find "$LOCKSTEP_ROOT" -name ${name}.status -exec touch -d '${age} ago' {} +`);
+  expect(runPostconditionCheck(root, { ...STEP, name })).toBe(result);
 });
 
 test('quotes the output of a failure, and runs again on a retry', () => {

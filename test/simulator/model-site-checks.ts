@@ -19,6 +19,7 @@ export interface CheckBehavior {
 }
 
 const TIMED_OUT = 124;
+const BEFORE_STOP_VALID_MS = 300_000;
 const getPath = (name: string): string => `etc/lockstep/checks/${name}`;
 
 /** By default, the check succeeds after a second. Each call is an impact `site-check NAME INSTANCE…`. */
@@ -55,6 +56,11 @@ export function readLastCall(world: World, member: SimulatedMember, run: string,
   return isInterrupted ? { ...call, exitCode: null } : { ...call, isRunning: world.state.now < call.endsAt };
 }
 
+/** Mirrors `is_outdated_permission`. */
+export function isOutdated({ state }: World, name: string, { exitCode, endsAt }): boolean {
+  return name === 'before-stop' && exitCode === 0 && state.now - endsAt > BEFORE_STOP_VALID_MS;
+}
+
 const readAttempt = ({ world, member, args }: Call) => readLastCall(world, member, args.run, args.name);
 
 function startCheck(call: Call): string | undefined {
@@ -84,8 +90,8 @@ function formatFailure(exitCode: number | null): string {
 
 export async function callSiteCheck(call: Call): Promise<Answer> {
   const last = readAttempt(call);
-  if (call.args.mode === 'check' && last === null) return 'not-done';
-  const mustStart = call.args.mode !== 'check' && (last === null || (!last.isRunning && last.exitCode !== 0));
+  if (call.args.mode === 'check' && (last === null || isOutdated(call.world, call.args.name, last))) return 'not-done';
+  const mustStart = call.args.mode !== 'check' && last?.isRunning !== true;
   const refusal = mustStart ? startCheck(call) : undefined;
   if (refusal !== undefined) return refusal;
   if (!(await call.until(() => !readAttempt(call).isRunning, POLL_WAIT_S)))

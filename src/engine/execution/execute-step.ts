@@ -14,6 +14,7 @@ import { isStillOpen, pollStep } from './poll-step.ts';
 import { findPollLimitMs } from '../../lxd/steps.ts';
 import { awaitGate, type ClosedGate, showWait, type SkippedGate } from './gate.ts';
 import { compareWithRecord, recordInstances } from './compare-instances.ts';
+import { findOutdatedCheck } from './outdated-check.ts';
 import { skipStages } from './skip-stages.ts';
 import { getStageDecision } from '../../domain/run/skipped-stages.ts';
 
@@ -29,12 +30,15 @@ export function listRemainingSteps({ stepsToRepeat }: RunContext, run: Run): rea
   return listRunSteps(run).filter((step) => step.record.state !== 'done' || stepsToRepeat.has(step.key));
 }
 
+/** With `deferred`, an earlier step must be repeated first. */
+type StepResult = StepState | 'deferred' | ClosedGate | SkippedGate;
+
 /** Runs the steps in parallel. */
 export async function runSteps(
   context: RunContext,
   run: Run,
   steps: readonly RunStep[],
-): Promise<{ readonly kind: 'done' | 'incomplete' | 'skipped' } | ClosedGate> {
+): Promise<{ readonly kind: 'done' | 'incomplete' | 'skipped' | 'deferred' } | ClosedGate> {
   const stage = steps[0]?.stage;
   // Lockstep may have stopped while it recorded the skipped steps.
   if (stage !== undefined && getStageDecision(run, stage) === 'skipped') return skipStages(context, stage, []);
@@ -42,6 +46,7 @@ export async function runSteps(
   const gate = results.find((result) => typeof result !== 'string');
   if (gate?.kind === 'skipped' && stage !== undefined) return skipStages(context, stage, gate.undecidable);
   if (gate?.kind === 'closed') return gate;
+  if (results.includes('deferred')) return { kind: 'deferred' };
   return { kind: results.every((result) => result === 'done') ? 'done' : 'incomplete' };
 }
 
@@ -49,11 +54,7 @@ export async function runSteps(
  * Runs a step and returns its recorded state. The state is `started` or `pending` only if execution was interrupted, as
  * during shutdown.
  */
-async function runStep(
-  context: RunContext,
-  run: Run,
-  { record, ...step }: RunStep,
-): Promise<StepState | ClosedGate | SkippedGate> {
+async function runStep(context: RunContext, run: Run, { record, ...step }: RunStep): Promise<StepResult> {
   const { state } = record;
   const isForced = context.stepsToRepeat.delete(step.key);
   if ((state === 'done' || state === 'failed') && !isForced) return state;
@@ -75,12 +76,7 @@ async function runStep(
  * `isForced` means that an operator or an automatic retry rule requested the step, so it is sent at least once more
  * regardless of the attempt limit.
  */
-async function attemptStep(
-  context: RunContext,
-  initialRun: Run,
-  step: Step,
-  isForced: boolean,
-): Promise<StepState | ClosedGate | SkippedGate> {
+async function attemptStep(context: RunContext, initialRun: Run, step: Step, isForced: boolean): Promise<StepResult> {
   // Loaded first, because nothing may delay a step between its intent and its sending.
   const approvers = await loadApprovers(context, initialRun);
   let run = initialRun;
@@ -89,6 +85,12 @@ async function attemptStep(
     if (context.draining.aborted || (tries > 0 && run.abortRequestedBy !== null)) return state;
     const used = step.effect === 'read' ? tries : attempts;
     if (used >= MAX_ATTEMPTS && !(isForced && tries === 0)) return failAfterMaxAttempts(context, run, step);
+    const check = await findOutdatedCheck(context, run, step);
+    if (check !== null) {
+      context.stepsToRepeat.add(check.key);
+      if (isForced && tries === 0) context.stepsToRepeat.add(step.key);
+      return 'deferred';
+    }
     if (tries > 0) await keepTimersAhead(context, run);
     const gate = await awaitGate(context, run, step);
     if (gate.kind === 'closed' || gate.kind === 'skipped') return gate;

@@ -1,5 +1,6 @@
 /** `reboot --needed` decides at each host's turn, and a site's own checks surround each reboot. */
 import { describe, expect, test } from 'vitest';
+import { killDaemon } from '../../../src/simulator/model/advance.ts';
 import { REBOOT_REQUIRED_FILE } from '../../../src/simulator/model/reboot.ts';
 import { installSiteCheck } from '../../simulator/model-site-checks.ts';
 import { startHosts } from './host-updates.ts';
@@ -72,6 +73,59 @@ describe('site checks', () => {
     await hosts.resume();
     expect(await hosts.readState()).toBe('succeeded');
     expect(hosts.listImpacts('m2', 'site-check before-stop')).toHaveLength(2);
+  });
+
+  test('are asked again after a pause before the evacuation, however short', async () => {
+    const hosts = await startWithChecks();
+    const m3 = hosts.site.member('m3');
+    hosts.afterStep('site-check', 'm2', () => killDaemon(hosts.site.world, m3, 'STOP'));
+    const card = await hosts.request('reboot prod m2');
+    await hosts.approve(0);
+    while ((await hosts.readState()) !== 'paused') await hosts.team.wait(10);
+    hosts.afterStep('site-check', 'm2', () => undefined);
+    killDaemon(hosts.site.world, m3, 'CONT');
+    await hosts.team.wait(30);
+    hosts.install('before-stop', { exitCode: 3, output: 'db2 is the primary now' });
+    await hosts.resume();
+    expect(card.text).toContain('db2 is the primary now');
+    expect(hosts.listHosts('instances-stopped')).toEqual([]);
+    hosts.install('before-stop');
+    await hosts.resume();
+    expect(await hosts.readState()).toBe('succeeded');
+    expect(hosts.listImpacts('m2', 'site-check before-stop')).toHaveLength(3);
+  });
+
+  test.for([
+    ['during', 0, 1],
+    ['during', 600, 2],
+    ['after', 0, 1],
+    ['after', 600, 2],
+  ] as const)('if Lockstep is down %s before-stop for %i s, it has %i calls', async ([when, downS, calls]) => {
+    const hosts = await startWithChecks();
+    const { failpoints } = hosts.team;
+    let isHeld = false;
+    failpoints.arm(when === 'during' ? 'after-exec' : 'after-outcome', ({ id }) => {
+      if (!id.endsWith('site-check') || isHeld) return undefined;
+      isHeld = true;
+      return new Promise(() => undefined);
+    });
+    await hosts.request('reboot prod m2');
+    await hosts.approve(1);
+    await hosts.team.wait(downS);
+    hosts.team.restart();
+    await hosts.team.watch(10);
+    expect(await hosts.readState()).toBe('succeeded');
+    expect(hosts.listImpacts('m2', 'site-check before-stop')).toHaveLength(calls);
+  });
+
+  test('that an operator has marked as done are not asked again', async () => {
+    const hosts = await startWithChecks();
+    hosts.install('before-stop', { exitCode: 3 });
+    await hosts.request('reboot prod m2');
+    await hosts.approve(1);
+    await hosts.resume('done');
+    expect(hosts.listHosts('reboot-requested')).toEqual(['m2']);
+    expect(hosts.listImpacts('m2', 'site-check before-stop')).toHaveLength(1);
   });
 
   test('that hang keep the next host from rebooting until the step is marked as done', async () => {

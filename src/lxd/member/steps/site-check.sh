@@ -1,7 +1,9 @@
 # Calls the site's own check with the run's ID and, as PROJECT/NAME, each instance that runs on this member. The check
-# continues if the connection is lost, and runs again only if it has failed.
+# continues if the connection is lost. A step that is sent again calls it again, or waits for the running one.
 . lib/maintenance.sh
 . lib/site-checks.sh
+
+BEFORE_STOP_VALID_SECONDS=300
 
 define_site_check() {
   describe instances change
@@ -48,12 +50,19 @@ await_site_check() {
 run_site_check() {
   mkdir -p "${check_status_file%/*}" && : >>"$check_status_file" || failed reason=write
   exec 9<"$check_status_file"
-  if flock -w 2 9 && [ "$(first_line "$check_status_file")" != 0 ]; then start_site_check; fi
+  if flock -w 2 9; then start_site_check; fi
   exec 9<&-
   await_site_check
 }
 
+# Lockstep may ask for the result hours after the check has ended.
+is_outdated_permission() {
+  [ "$check_name:$(first_line "$check_status_file")" = before-stop:0 ] &&
+    [ $(($(date +%s) - $(stat -c %Y "$check_status_file"))) -gt "$BEFORE_STOP_VALID_SECONDS" ]
+}
+
 check_site_check() {
   [ -e "$check_status_file" ] || not_done
+  if is_outdated_permission; then not_done; fi
   await_site_check
 }
