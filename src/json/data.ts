@@ -224,6 +224,7 @@ const okToStop = z.strictObject({
         'left-running',
         'misplaced',
         'target-unavailable',
+        'target-without-vms',
         'resources-unavailable',
         'half-upgraded',
         'ceph',

@@ -144,6 +144,12 @@ export function formatStopBlocker(member: string, blocker: StopBlocker, pkg: Pac
       return `The cluster's records do not match where ${listInstances(blocker.instances)} ${inflect(blocker.instances.length, 'runs or has its disk', 'run or have their disks')}, so an evacuation could start a second copy. Repair that first, as the explain command shows.`;
     case 'target-unavailable':
       return `${pkg.product} may move instances of ${member} to ${listTruncated(blocker.members)}, where ${blocker.isCutOff === true ? `the connection with ${member} or with the database is broken` : 'a storage pool or network that they use is unavailable or full'}.`;
+    case 'target-without-vms':
+      return (
+        `${pkg.product} may move ${listInstances(blocker.instances)} to ${listTruncated(blocker.members)}, which cannot run virtual machines: ${quoteOutput(blocker.error)}. ` +
+        `Repair that and then restart ${pkg.product} there, because it checks this only at its start. ` +
+        `Or leave the instances on ${member} with --stop-instances.`
+      );
     case 'resources-unavailable':
       return (
         `This version of LXD refuses to evacuate ${member} while ${formatUnavailable(blocker)} unavailable there. Repair that first. ` +

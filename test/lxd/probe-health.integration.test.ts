@@ -254,6 +254,20 @@ INSERT INTO warnings VALUES
     expect(formatWarningType(query.pluck().get() as number)).toBe(name);
   });
 
+  test.each([
+    ['snap-lxd', 23],
+    ['deb-incus', 22],
+  ])('recognizes that %s cannot run virtual machines', (packaging, code) => {
+    const sql = evaluateShell('probe', `select_packaging ${packaging}; printf %s "$WARNING_TYPE_SQL"`);
+    const statement = openDatabase(':memory:')
+      .exec(`${DATABASE} DELETE FROM warnings; INSERT INTO warnings VALUES (1, NULL, -1, ${code}, 1, 1, '', 'no KVM');`)
+      .prepare(readShellConstant('RESOURCES_SQL').replaceAll('type_code', sql));
+    const root = createMember();
+    const columns = statement.columns().map(({ name }) => name);
+    root.answer('curl.resources', formatSqlResponse({ columns, rows: statement.raw().all() }));
+    expect(probe(root).warnings).toMatchObject([{ type: 'vms-unsupported', message: 'no KVM' }]);
+  });
+
   test("reports them as unknown, with LXD's error, if the query fails", () => {
     const root = createMember();
     root.answer('curl.resources', '{"type":"error","error":"database is locked"}');

@@ -30,6 +30,9 @@ const DISPLACED = {
   workload: ok(buildWorkload({ displaced: [{ project: 'default', name: 'web1', location: 'm3', wasRunning: true }] })),
 };
 const POOL_DOWN = { facts: { pools: [{ name: 'local', project: null, state: 'unavailable', error: null }] } };
+const WITHOUT_VMS = {
+  facts: { warnings: [{ type: 'vms-unsupported', isAcknowledged: true, message: 'KVM support is missing' }] },
+};
 const M3_DOWN = { m3: { reach: UNREACHABLE } };
 const withOperation = (ageMs: number) => ({
   operations: ok([{ id: 'a', class: 'task', description: 'Backing up instance', createdAt: NOW - ageMs }]),
@@ -91,6 +94,23 @@ describe.each(['evacuate m2 --move-instances', 'reboot m2 --move-instances'])('%
     expect(listReasons(plan(line, { members: { m3: POOL_DOWN }, hosts: { m2: withInstances({}) } }))).toEqual([
       'target-unavailable',
     ]);
+  });
+
+  test('refuses a virtual machine, and no container, if a possible target cannot run one', () => {
+    const members = { m3: WITHOUT_VMS };
+    const hosts = { m2: withInstances({ type: 'virtual-machine' }) };
+    expect(plan(line, { members, hosts }).reasons).toMatchObject([
+      { says: { blocker: { kind: 'target-without-vms', members: ['m3'], error: 'KVM support is missing' } } },
+    ]);
+    expect(plan(line, { members, hosts: { m2: withInstances({}) } }).kind).toBe('plan');
+    expect(plan(line.replace('--move', '--stop'), { members, hosts }).kind).toBe('plan');
+  });
+
+  test('moves a virtual machine if the daemon would not choose the member that cannot run it', () => {
+    const workload = withInstances({ type: 'virtual-machine' }).workload.value;
+    const members = workload.members.map((one) => (one.name === 'm3' ? { ...one, scheduler: 'manual' } : one));
+    const hosts = { m2: { workload: ok({ ...workload, members }) } };
+    expect(plan(line, { members: { m3: WITHOUT_VMS }, hosts }).kind).toBe('plan');
   });
 
   test.each(['--move-instances', '--stop-instances'])(

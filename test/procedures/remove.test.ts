@@ -226,6 +226,18 @@ describe('the plan', () => {
     });
   });
 
+  test.for([
+    ['a container', 0, ['m1'], 'm1'],
+    ['a virtual machine', 1, ['m1'], 'm2'],
+    ['a virtual machine', 1, ['m1', 'm2'], 'm1'],
+  ] as const)('moves %s (type %i), if %j cannot run virtual machines, to %s', ([, type, unfit, to]) => {
+    const observation = structuredClone(observe(SILENT));
+    for (const { member, facts } of observation.members)
+      if (unfit.includes(member)) facts.warnings = [{ type: 'vms-unsupported', message: 'KVM support is missing' }];
+    const entries = instanceEntries(1, 'web', { type });
+    expect(getDetails(plan({ observation, entries })).rescued).toMatchObject([{ name: 'web', to }]);
+  });
+
   test('moves an instance on any shared storage with LXD 5.21.3, but not to an evacuated member', () => {
     const row = { m1: { state: 'evacuated' }, m3: LONG_SILENT } as const;
     const observation = observe(SILENT, { build: '5.21.3' }, { row });

@@ -96,6 +96,13 @@ export type StopBlocker =
    * connection. The evacuation would fail.
    */
   | { readonly kind: 'target-unavailable'; readonly members: readonly MemberName[]; readonly isCutOff?: true }
+  /** LXD may move these virtual machines to members that cannot run them. `error` is untrusted output of the first. */
+  | {
+      readonly kind: 'target-without-vms';
+      readonly members: readonly MemberName[];
+      readonly instances: readonly InstanceRef[];
+      readonly error: string;
+    }
   /** This version of LXD rejects every evacuation until these pools and networks of the member have started. */
   | { readonly kind: 'resources-unavailable'; readonly pools: readonly string[]; readonly networks: readonly string[] }
   /** apt has replaced the binary of the running daemon on these members. */

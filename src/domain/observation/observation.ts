@@ -481,6 +481,7 @@ export interface LxdWarning {
     | 'network-unavailable'
     | 'offline-member'
     | 'autostart-failed'
+    | 'vms-unsupported'
     | 'pool-unavailable'
     | 'certificate-update-failed'
     | 'oidc-unavailable'

@@ -36,6 +36,7 @@ export interface StrandedInstance {
   readonly project: string;
   readonly name: string;
   readonly architecture: number;
+  readonly isVm: boolean;
   /** `volatile.last_state.power` is `RUNNING`. */
   readonly wasRunning: boolean;
   /** Whether it attaches a custom volume on the member's own disks. */

@@ -19,7 +19,7 @@ const ENTRY = new RegExp(
     String.raw`row(?::\d+){3}:${HEX}:\S*`,
     String.raw`port:(?:answers|refused|silent|unknown):\S*`,
     String.raw`record:(?:${RECORD_KINDS.join('|')}):\d+(?::${HEX}){3}`,
-    String.raw`instance(?::\d+){4}(?::${HEX}){2}`,
+    String.raw`instance(?::\d+){4}(?::${HEX}){2}(?::\d+)?`,
     String.raw`member:${HEX}(?::\d+){3}(?::${HEX}){2}`,
     String.raw`microcloud:\d+`,
   ].join('|')})$`,
@@ -79,7 +79,7 @@ function parseRecord(fields: Fields): readonly MemberRecord[] {
 }
 
 function parseInstance(fields: Fields, owners: ReadonlyMap<number | null, MemberRecord>): readonly StrandedInstance[] {
-  const [id, architecture, power, volume, driver, groups] = fields;
+  const [id, architecture, power, volume, driver, groups, type] = fields;
   const record = owners.get(Number(id));
   if (record === undefined) return [];
   return [
@@ -88,6 +88,7 @@ function parseInstance(fields: Fields, owners: ReadonlyMap<number | null, Member
       project: record.project,
       name: record.name,
       architecture: Number(architecture),
+      isVm: type === '1',
       wasRunning: power === '1',
       usesLocalVolume: volume === '1',
       sharedDriver: decodeHex(driver) || null,

@@ -25,6 +25,7 @@ const WARNING_TYPES: ReadonlyMap<string, LxdWarning['type']> = new Map([
   ['20', 'network-unavailable'],
   ['21', 'offline-member'],
   ['22', 'autostart-failed'],
+  ['23', 'vms-unsupported'],
   ['24', 'pool-unavailable'],
   ['25', 'certificate-update-failed'],
   ['26', 'oidc-unavailable'],

@@ -1,8 +1,9 @@
 /** Decides which instances of a dead member are moved and where to, and lists the records that are then deleted. */
 import { sha256 } from '../../domain/common/canonical-json.ts';
-import type { MemberName } from '../../domain/common/ids.ts';
+import { type MemberName, memberNames } from '../../domain/common/ids.ts';
 import { getDaemonRules } from '../../domain/observation/daemon-rules.ts';
 import { canHost } from '../../domain/maintenance/instance-fate.ts';
+import { findVmError } from '../../domain/maintenance/stop-checks/targets.ts';
 import type { AbandonedInstance, RemoveTypes, RescuedInstance } from '../../domain/plan/operations/removal.ts';
 import { parseReleaseVersion } from '../../domain/observation/release.ts';
 import {
@@ -56,6 +57,7 @@ function assignTargets(
   options: RemoveTypes['options'],
 ): Pick<Losses, 'rescues' | 'abandoned'> {
   const available = survivors.filter(({ liveRow }) => liveRow?.state === 'created');
+  const withoutVms = memberNames(available.filter((survivor) => findVmError(survivor.facts) !== null));
   const counts = new Map(facts.members.map(({ name, instances }) => [name, instances]));
   const approved = listApprovedTargets(context);
   const withBackups = new Set(
@@ -71,7 +73,9 @@ function assignTargets(
       .map(({ member }) => member)
       .filter((member) => facts.members.some((one) => one.name === member && canHost(one, instance)))
       .toSorted((a, b) => (counts.get(a) ?? 0) - (counts.get(b) ?? 0));
-    const to = candidates.find((member) => member === approved.get(id)) ?? candidates[0];
+    // A member that cannot run a virtual machine is the last choice, because an abandoned one is lost.
+    const fit = candidates.filter((member) => !instance.isVm || !withoutVms.includes(member));
+    const to = candidates.find((member) => member === approved.get(id)) ?? fit[0] ?? candidates[0];
     if (options['no-rescue'] === true) abandoned.push({ project, name, why: 'no-rescue' });
     else if (to === undefined) {
       abandoned.push({ project, name, why: able.length < available.length ? 'old-lxd' : 'no-target' });

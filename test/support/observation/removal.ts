@@ -20,11 +20,11 @@ export function recordEntry(
 export function instanceEntries(
   id: number,
   name: string,
-  { driver = 'ceph', power = 1, volume = 0, architecture = 2, groups = '', project = 'default' } = {},
+  { driver = 'ceph', power = 1, volume = 0, architecture = 2, groups = '', project = 'default', type = 0 } = {},
 ): readonly string[] {
   return [
     recordEntry('instance', name, { owner: id, project }),
-    `instance:${id}:${architecture}:${power}:${volume}:${hex(driver)}:${hex(groups)}`,
+    `instance:${id}:${architecture}:${power}:${volume}:${hex(driver)}:${hex(groups)}:${type}`,
   ];
 }
 

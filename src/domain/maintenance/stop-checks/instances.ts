@@ -29,6 +29,7 @@ import { type CheckResult, isChangingState, readOwn, type StopGateInput } from '
 import {
   checkTargetLinks,
   checkTargets,
+  checkVmTargets,
   isTarget,
   listPossibleTargets,
   listUnavailable,
@@ -80,6 +81,7 @@ export function checkInstances(context: DiagnosisContext, input: StopGateInput):
       ...checkEachInstance(instances, evacuation, isEvacuated),
       ...checkMoves(moved, evacuation),
       ...checkTargets(context, evacuation, moved),
+      ...checkVmTargets(context, evacuation, moved),
       ...checkEvacuationSpace(
         context.reached,
         input.maintenance,

@@ -41,6 +41,29 @@ export function checkTargets(
   return unfit.length === 0 ? [] : [{ kind: 'target-unavailable', members: memberNames(unfit) }];
 }
 
+/** Returns why the daemon cannot run virtual machines, or null. It checks that only at its start. */
+export function findVmError({ warnings }: MemberFacts): string | null {
+  return warnings?.find(({ type }) => type === 'vms-unsupported')?.message ?? null;
+}
+
+/** LXD does not consider that when it chooses a target, so every possible target must be able to run them. */
+export function checkVmTargets(
+  { reached }: DiagnosisContext,
+  evacuation: EvacuationContext,
+  moved: readonly MemberInstance[],
+): readonly StopBlocker[] {
+  const vms = moved.filter(({ type }) => type === 'virtual-machine');
+  const targets = listPossibleTargets(evacuation, vms);
+  const unfit = reached.filter(({ member, facts }) => targets.includes(member) && findVmError(facts) !== null);
+  const [first] = unfit;
+  if (first === undefined) return [];
+  const members = memberNames(unfit);
+  const instances = vms
+    .filter((vm) => members.some((member) => listTargets(vm, evacuation).includes(member)))
+    .map(({ project, name }) => ({ project, name }));
+  return [{ kind: 'target-without-vms', members, instances, error: findVmError(first.facts) ?? '' }];
+}
+
 export function listPossibleTargets(
   evacuation: EvacuationContext,
   moved: readonly MemberInstance[],

@@ -65,6 +65,7 @@ AND v.type=$CUSTOM_VOLUME_TYPE AND v.node_id=$2"
 
 # print_dead_instances ROW_ID: POWER is 1 if the instance was last recorded as running, and VOLUME if it attaches a
 # volume that is lost with the member. DRIVER is set only for shared storage, and GROUPS for a restricted project.
+# The last field is 1 for a virtual machine.
 print_dead_instances() {
   print_entries "SELECT 'instance:' || i.id || ':' || i.architecture || ':' || EXISTS (SELECT 1 FROM instances_config \
 WHERE instance_id=i.id AND key='volatile.last_state.power' AND value='RUNNING') || ':' || \
@@ -74,9 +75,9 @@ JOIN instances_profiles a ON a.profile_id=l.owner \
 WHERE l.name NOT IN (SELECT name FROM instances_devices WHERE instance_id=a.instance_id))) || ':' || \
 hex(r.driver) || ':' || hex((SELECT value FROM projects_config WHERE project_id=i.project_id \
 AND key='restricted.cluster.groups' AND project_id IN (SELECT project_id FROM projects_config WHERE key='restricted' \
-AND LOWER(value) IN ('true', '1', 'yes', 'on')))) AS entry FROM instances i \
+AND LOWER(value) IN ('true', '1', 'yes', 'on')))) || ':' || i.type AS entry FROM instances i \
 LEFT JOIN (SELECT v.project_id, v.name, MIN(s.driver) AS driver FROM storage_volumes v \
 JOIN storage_pools s ON s.id=v.storage_pool_id WHERE v.node_id IS NULL AND v.type IN ($INSTANCE_VOLUME_TYPES) \
 GROUP BY v.project_id, v.name) r ON r.project_id=i.project_id AND r.name=i.name \
-WHERE i.node_id=$1 LIMIT $MAX_LISTED_RECORDS" 'instance(:[0-9]+){4}(:[0-9A-F]*){2}'
+WHERE i.node_id=$1 LIMIT $MAX_LISTED_RECORDS" 'instance(:[0-9]+){4}(:[0-9A-F]*){2}:[0-9]+'
 }
