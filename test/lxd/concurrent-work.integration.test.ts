@@ -193,6 +193,15 @@ describeEachPackaging((suite) => {
     });
   });
 
+  test('an instance that starts just before the request, and that the evacuation stops, is named', () => {
+    const { result } = play({
+      step: EVACUATE,
+      instances: { db: 'here off 102 1', dead: 'here on 102 1' },
+      requests: [['put db here on 102 2; put new here on 102 2; put quit here off 102 2']],
+    });
+    expect(result).toEqual({ status: 'done', stopped: 'db,new', changes: [] });
+  });
+
   test('an instance that the evacuation has left running, and a new ephemeral one, are not stopped', () => {
     const { result } = play({
       step: EVACUATE,

@@ -180,6 +180,20 @@ record_left_stopped() {
   done
 }
 
+# An instance that starts between the first listing and the request is stopped by the evacuation, and stays recorded as
+# running. Adds such instances to $late_keys.
+collect_late_stops() {
+  list_instance_entries || return 1
+  for instance_entry in $instance_entries; do
+    case $instance_entry in here:on:*) select_instance "$instance_entry" ;; *) continue ;; esac
+    case $running_before in *" $instance_key "*) continue ;; esac
+    read_instance_status || return 1
+    [ "$instance_status" = stopped ] || continue
+    case $starts_before in *" $(print_instance_start) "*) continue ;; esac
+    late_keys="$late_keys $instance_key"
+  done
+}
+
 # A start that LXD had accepted before an evacuation began can end after it, and LXD evacuates no member twice. Such an
 # instance is stopped like one that cannot be moved, and the restore starts it. Adds them to $late_labels and $late_keys.
 stop_late_instances() {

@@ -322,7 +322,7 @@ require_instances_running() {
 # An instance that cannot be moved stays on this member, stopped. After a failed request, it may be one that should have moved.
 judge_evacuation() {
   [ "$is_evacuated" = yes ] || fail_state_change evacuate-failed
-  stop_late_instances && list_running_here || fail_state_change no-answer
+  collect_late_stops && stop_late_instances && list_running_here || fail_state_change no-answer
   expected_keys=$(first_line "$state_instances_file")
   printf '%s\n' "$expected_keys$late_keys" >"$state_instances_file"
   [ -z "$running_here" ] || save_state_result failed reason=still-running "$(print_label_value running "$running_here")"
