@@ -41,6 +41,8 @@ interface TransitionResult {
 }
 
 export interface Journal {
+  /** The time for an event of the run. It never goes back, even if the wall clock is set back. */
+  nowMs(): number;
   /** Builds a timeline entry. Its text is formatted now, so it keeps the wording of the time it was written. */
   entry(kind: TimelineKind, events: RunEvent | readonly RunEvent[], details?: EntryDetails): NewTimelineEntry;
   /** Reloads the run from the database. Parallel steps and abort requests also modify it. */
@@ -62,18 +64,25 @@ export interface Journal {
 
 export function createJournal(deps: RunnerDeps, run: Run): Journal {
   const { store, clock } = deps;
+  let latest = run.steps.reduce((last, step) => Math.max(last, step.startedAt ?? 0, step.endedAt ?? 0), run.createdAt);
+
+  function nowMs(): number {
+    latest = Math.max(latest, clock.nowMs());
+    return latest;
+  }
 
   async function commit(change: Omit<StateChange, 'run' | 'at'>): Promise<TransitionResult> {
-    const changed = await store.changeState({ ...change, run: run.id, at: clock.nowMs() });
+    const changed = await store.changeState({ ...change, run: run.id, at: nowMs() });
     deps.onChange();
     return { hasChanged: changed.ok, run: changed.ok ? changed.value : changed.error };
   }
 
   return {
+    nowMs,
     entry: (kind, eventOrEvents, { stateObservation = null, ...details } = {}) => {
       const events = 'code' in eventOrEvents ? [eventOrEvents] : eventOrEvents;
       return {
-        happenedAt: stateObservation?.at ?? clock.nowMs(),
+        happenedAt: stateObservation?.at ?? nowMs(),
         kind,
         cluster: run.cluster,
         run: run.id,

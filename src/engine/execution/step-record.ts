@@ -50,7 +50,7 @@ export async function recordOutcome(
   { state, note, exitCode = null, output = null }: StepOutcome,
 ): Promise<Run> {
   const { deps, journal } = context;
-  const at = deps.clock.nowMs();
+  const at = journal.nowMs();
   const entry = journal.entry(
     `step-${state}`,
     { code: 'step-settled', id: step.id, member: step.member, note },
