@@ -81,8 +81,8 @@ export const META_KEYS = {
   leaseExpiry: (run: RunId) => `run-held-until:${run}`,
   /** The state of the members when the run started, for the final verification. */
   runStart: (run: RunId) => `run-start:${run}`,
-  /** The instances that the run has interrupted. */
-  runInterruptions: (run: RunId) => `run-interruptions:${run}`,
+  /** What has happened to each instance during the run. */
+  runInstances: (run: RunId) => `run-instances:${run}`,
   /** The network state of a member's instances before the run changed it. */
   instanceReadings: (run: RunId, member: string) => `instance-readings:${run}:${member}`,
   /** When the run's backups were pruned (ms). */

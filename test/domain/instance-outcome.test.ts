@@ -1,6 +1,7 @@
 /** The comparison of a run's plan with what the members show, and how the run's card states it. */
 import { describe, expect, test } from 'vitest';
 import { runData, runMessage } from '../../src/chat/views/run.ts';
+import { advanceInstanceRecord } from '../../src/domain/run/advance-instances.ts';
 import {
   compareInstances,
   listInterruptedInstances,
@@ -21,7 +22,9 @@ function buildRun(name: string, details: object, step: object = {}) {
   const kind = { remove: 'rescue-instances', reboot: 'evacuate' }[name] ?? name;
   const run = aRun({ strategy: name, state: 'running' });
   const stages = [{ steps: [{ id: '1', member: 'm2', call: { kind } }] }];
-  const steps = [{ ...run.steps[0], id: '1', member: 'm2', state: 'done', attempts: 1, ...step }];
+  const steps = [
+    { ...run.steps[0], id: '1', member: 'm2', state: 'done', attempts: 1, startedAt: 1, endedAt: 2, ...step },
+  ];
   return { ...run, steps, plan: { ...run.plan, stages, operation: { name, members: ['m2'], options: {}, details } } };
 }
 
@@ -58,11 +61,19 @@ function observe(recorded: string | null, running: string | null, { unreachable 
   return buildObservation({ members });
 }
 
+const NOT_RUNNING = { probedAt: 0, bootIds: {}, running: [], changes: [] };
+const RUNNING = { ...NOT_RUNNING, running: [{ name: 'shop_web', member: 'm2', pid: 6 }] };
+
+/** `start` is the record before the run's step. */
+function compare(run, observation, start = RUNNING) {
+  return compareInstances(run, observation, advanceInstanceRecord(start, run, {}, observation));
+}
+
+const listInterrupted = (run, record = RUNNING) => listInterruptedInstances(run, record);
 const pauseUnread = (run) => ({ ...run, state: 'paused', explanation: reportUnreadInstances(run) });
 
 test('wants an instance with an unknown fate to run only if it ran before', () => {
-  const listWanted = (isRunning: boolean) =>
-    listInterruptedInstances(pauseUnread(evacuate({ kind: 'unknown', isRunning })));
+  const listWanted = (isRunning: boolean) => listInterrupted(pauseUnread(evacuate({ kind: 'unknown', isRunning })));
   expect([listWanted(true), listWanted(false)]).toEqual([['shop_web'], []]);
 });
 
@@ -72,12 +83,12 @@ test.for([
   ['could not be read then', {}, observe('m1', 'm1', { unreachable: 'm1' }), ['shop_web']],
   ['may still have been moving', { state: 'unknown' }, observe('m1', 'm1'), ['shop_web']],
 ])('a halted run is blamed only for what it may have stopped: an instance that %s', ([, step, seen, names]) => {
-  const run = { ...evacuate(LIVE, step), explanation: compareInstances(evacuate(LIVE, step), seen) };
-  for (const state of ['paused', 'aborted']) expect(listInterruptedInstances({ ...run, state })).toEqual(names);
+  const run = { ...evacuate(LIVE, step), explanation: compare(evacuate(LIVE, step), seen) };
+  for (const state of ['paused', 'aborted']) expect(listInterrupted({ ...run, state })).toEqual(names);
 });
 
 test('a halt without a probe is not blamed for an instance that a finished restore has seen running', () => {
-  const listBlamed = (step: object) => listInterruptedInstances(pauseUnread(restore('live', step)));
+  const listBlamed = (step: object) => listInterrupted(pauseUnread(restore('live', step)));
   expect(listBlamed({})).toEqual([]);
   expect(listBlamed({ takenBy: 'alice' })).toEqual(['shop_web']);
   expect(listBlamed({ state: 'unknown' })).toEqual(['shop_web']);
@@ -85,16 +96,14 @@ test('a halt without a probe is not blamed for an instance that a finished resto
 
 test('does not want an instance to run that a user stopped between the plan and the run', () => {
   const paused = pauseUnread(reboot(LIVE));
-  expect(listInterruptedInstances(paused, { instances: [{ name: 'shop_web' }] })).toEqual(['shop_web']);
-  expect(listInterruptedInstances(paused, { instances: [] })).toEqual([]);
-  expect(compareInstances(paused, observe('m2', null), { instances: [] })).toEqual([]);
-  expect(listInterruptedInstances(pauseUnread(restore('restarted', { state: 'unknown' })), { instances: [] })).toEqual([
-    'shop_web',
-  ]);
+  expect(listInterrupted(paused, RUNNING)).toEqual(['shop_web']);
+  expect(listInterrupted(paused, NOT_RUNNING)).toEqual([]);
+  expect(compare(paused, observe('m2', null), NOT_RUNNING)).toEqual([]);
+  expect(listInterrupted(pauseUnread(restore('restarted', { state: 'unknown' })), NOT_RUNNING)).toEqual(['shop_web']);
 });
 
 function describeOutcome(run, observation): string {
-  return compareInstances(run, observation).map(formatInstanceOutcome).join();
+  return compare(run, observation).map(formatInstanceOutcome).join();
 }
 
 test.for([
@@ -110,7 +119,8 @@ test.for([
   ['a rescue', remove('started'), 'm1', 'm1'],
   ['a rescue without a start', remove('host-answers'), 'm1', null],
 ])('reports nothing after %s', ([, run, recorded, running]) => {
-  expect(compareInstances(run, observe(recorded, running))).toEqual([]);
+  const start = running === null ? NOT_RUNNING : RUNNING;
+  expect(compare(run, observe(recorded, running), start)).toEqual([]);
 });
 
 test.for<[string, object, string | null, string | null]>([
@@ -129,9 +139,7 @@ test.for<[string, object, string | null, string | null]>([
 test.for([STOPPED, { kind: 'unknown', isRunning: true }])(
   'names what an evacuation leaves stopped with the fate $kind',
   (fate) => {
-    expect(compareInstances(evacuate(fate), observe('m2', null))).toMatchObject([
-      { differing: [], stopped: ['shop_web'] },
-    ]);
+    expect(compare(evacuate(fate), observe('m2', null))).toMatchObject([{ differing: [], stopped: ['shop_web'] }]);
   },
 );
 
@@ -144,7 +152,7 @@ describe("with the cluster's power states", () => {
     ['moved it', reboot(LIVE), observe('m3', 'm3', ON)],
     ['started it', restore('stopped'), observe('m2', 'm2', ON)],
   ])('a run is as planned if a user has %s', ([, run, observation]) => {
-    expect(compareInstances(run, observation)).toEqual([]);
+    expect(compare(run, observation)).toEqual([]);
   });
 
   test.for([
@@ -153,16 +161,18 @@ describe("with the cluster's power states", () => {
     ['was moved although it should have stayed', evacuate(STOPPED), observe('m1', 'm1', ON)],
     ['was not started by its rescue', remove('started'), observe('m1', null, OFF)],
   ])('a run is not as planned if the instance %s', ([, run, observation]) => {
-    expect(compareInstances(run, observation)).toMatchObject([{ differing: [{ name: 'shop_web' }] }]);
+    expect(compare(run, observation)).toMatchObject([{ differing: [{ name: 'shop_web' }] }]);
   });
 });
 
 test('names an instance that was created after the plan only if the evacuation stopped it', () => {
   const run = (values) => buildRun('evacuate', { fates: [] }, { note: { code: 'answer', status: 'done', values } });
-  expect(compareInstances(run({ stopped: 'shop/web' }), observe('m2', null))).toMatchObject([
+  expect(compare(run({ stopped: 'shop/web' }), observe('m2', null), NOT_RUNNING)).toMatchObject([
     { stopped: ['shop_web'] },
   ]);
-  expect(compareInstances(run({}), observe('m2', null))).toEqual([]);
+  expect(compare(run({}), observe('m2', null), NOT_RUNNING)).toEqual([]);
+  // The step's list is cut off after 200 characters.
+  expect(compare(run({ stopped: 'sho...' }), observe('m2', null))).toMatchObject([{ stopped: ['shop_web'] }]);
 });
 
 describe('with a member that the plan skips', () => {
@@ -173,23 +183,23 @@ describe('with a member that the plan skips', () => {
   const evacuation = skipping('m3', evacuate(LIVE));
 
   test('an instance that has moved there is not called stopped', () => {
-    expect(compareInstances(evacuation, observe('m3', 'm3', { unreachable: 'm3' }))).toEqual([
+    expect(compare(evacuation, observe('m3', 'm3', { unreachable: 'm3' }))).toEqual([
       { code: 'instances', differing: [], stopped: [], unread: ['m3'] },
     ]);
   });
 
   test('the instance is checked if that member responds again', () => {
-    expect(compareInstances(evacuation, observe('m3', 'm3'))).toEqual([]);
-    expect(compareInstances(evacuation, observe('m3', null))).toMatchObject([{ stopped: ['shop_web'], unread: [] }]);
+    expect(compare(evacuation, observe('m3', 'm3'))).toEqual([]);
+    expect(compare(evacuation, observe('m3', null))).toMatchObject([{ stopped: ['shop_web'], unread: [] }]);
   });
 
   test('the member is not mentioned if nothing has moved there', () => {
-    expect(compareInstances(evacuation, observe('m1', 'm1', { unreachable: 'm3' }))).toEqual([]);
+    expect(compare(evacuation, observe('m1', 'm1', { unreachable: 'm3' }))).toEqual([]);
   });
 
   test('an instance that a removal has left on the dead member is not rescued', () => {
     const removal = skipping('m2', remove('started'));
-    expect(compareInstances(removal, observe('m2', null, { unreachable: 'm2' }))).toMatchObject([
+    expect(compare(removal, observe('m2', null, { unreachable: 'm2' }))).toMatchObject([
       { differing: [{ name: 'shop_web', recordedOn: 'm2' }], unread: [] },
     ]);
   });
@@ -200,19 +210,19 @@ describe('after a failed step', () => {
   const failed = evacuate(LIVE, { state: 'failed', note });
 
   test('an instance that the API calls stopped is not, if any member runs it', () => {
-    expect(compareInstances(failed, observe('m1', 'm2'))).toMatchObject([
+    expect(compare(failed, observe('m1', 'm2'))).toMatchObject([
       { differing: [{ name: 'shop_web', recordedOn: 'm1', runsOn: ['m2'] }], stopped: [] },
     ]);
   });
 
   test('an instance without a process is stopped, although the step does not say so', () => {
-    expect(compareInstances(evacuate(LIVE, { state: 'failed' }), observe('m2', null))).toMatchObject([
+    expect(compare(evacuate(LIVE, { state: 'failed' }), observe('m2', null))).toMatchObject([
       { differing: [], stopped: ['shop_web'] },
     ]);
   });
 
   test('an instance that has not been moved yet does not differ', () => {
-    expect(compareInstances(failed, observe('m2', 'm2'))).toEqual([]);
+    expect(compare(failed, observe('m2', 'm2'))).toEqual([]);
   });
 
   test('an instance on an unreachable member is not called stopped', () => {
@@ -222,25 +232,25 @@ describe('after a failed step', () => {
   });
 
   test('nothing is claimed without the records', () => {
-    expect(compareInstances(failed, buildObservation({ members: MEMBERS.map((name) => ({ name })) }))).toEqual([
+    expect(compare(failed, buildObservation({ members: MEMBERS.map((name) => ({ name })) }))).toEqual([
       { code: 'instances', differing: [], stopped: [], unread: MEMBERS },
     ]);
   });
 });
 
 test('nothing is claimed while the daemon may still be moving instances', () => {
-  expect(compareInstances(evacuate(LIVE, { state: 'unknown' }), observe('m2', null))).toEqual([]);
+  expect(compare(evacuate(LIVE, { state: 'unknown' }), observe('m2', null))).toEqual([]);
 });
 
 test('status does not advise starting an instance that a paused rescue has left stopped', () => {
-  expect(listInterruptedInstances(pauseUnread(remove('started')))).toEqual([]);
-  expect(listInterruptedInstances(pauseUnread(restore('live', { state: 'unknown' })))).toEqual(['shop_web']);
+  expect(listInterrupted(pauseUnread(remove('started')))).toEqual([]);
+  expect(listInterrupted(pauseUnread(restore('live', { state: 'unknown' })))).toEqual(['shop_web']);
 });
 
 test('the result of a removal does not claim a rescue that the members contradict', () => {
   const finish = (observation) => {
     const run = { ...remove('started'), state: 'succeeded' };
-    return { ...run, explanation: compareInstances(run, observation) };
+    return { ...run, explanation: compare(run, observation) };
   };
   const card = (run) => runMessage({ run, now: 0, actions: [] });
   const [rescued, deleted] = [finish(observe('m1', 'm1')), finish(observe(null, null))];

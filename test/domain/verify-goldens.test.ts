@@ -13,7 +13,7 @@ import { NO_LEFTOVERS } from '../support/observation/member-facts.ts';
 import type { ObservationSpec } from '../support/observation/observation-spec.ts';
 import { NOW, buildObservation, threeMemberSpecs, UNREACHABLE } from '../support/observation/observation.ts';
 import { downgradedAll, planAndFormat, requirePlan, stoppedAll } from '../support/decisions/planning.ts';
-import { buildStartOf } from '../support/decisions/verification.ts';
+import { buildStartOf, recordProbes } from '../support/decisions/verification.ts';
 import { RELEASES } from '../support/observation/releases.ts';
 import { SNAP_LXD } from '../../src/domain/observation/packaging.ts';
 
@@ -45,6 +45,7 @@ function verificationGolden(second: ClusterObservation, before: ClusterObservati
       observation,
       diagnosis,
       history,
+      instanceRecord: recordProbes(history.start, observation),
       areSettingsRestored: true,
     });
     unmet = result.unmet;

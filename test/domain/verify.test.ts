@@ -22,7 +22,7 @@ import {
   requirePlan,
   stoppedAll,
 } from '../support/decisions/planning.ts';
-import { buildStartOf } from '../support/decisions/verification.ts';
+import { buildStartOf, recordProbes } from '../support/decisions/verification.ts';
 import { RELEASES } from '../support/observation/releases.ts';
 
 const ONLINE = ['m1', 'm2', 'm3'].map((name) => ({ name, url: null, status: 'Online' }));
@@ -60,7 +60,8 @@ function unmetAfter(
   for (const observation of observations) {
     const diagnosis = diagnose(observation, RELEASES);
     history = updateVerifyHistory(history, observation, diagnosis, recoveryPlan.baseline.targets);
-    const result = verifyFinalState({ stepTypes: STEP_TYPES, plan: recoveryPlan, observation, diagnosis, history });
+    const input = { stepTypes: STEP_TYPES, plan: recoveryPlan, observation, diagnosis, history };
+    const result = verifyFinalState({ ...input, instanceRecord: recordProbes(history.start, observation) });
     expect(result.met).toBe(result.unmet.length === 0);
     codes = result.unmet.map(({ code }) => code);
   }

@@ -21,7 +21,7 @@ import type { MemberSpec } from '../support/observation/observation-spec.ts';
 import { buildObservation, NOW, UNREACHABLE } from '../support/observation/observation.ts';
 import { aPlanInput, requirePlan } from '../support/decisions/planning.ts';
 import { RELEASES } from '../support/observation/releases.ts';
-import { buildHealthyHistory, buildStartOf } from '../support/decisions/verification.ts';
+import { buildHealthyHistory, buildStartOf, recordProbes } from '../support/decisions/verification.ts';
 
 interface State extends Omit<MemberSpec, 'name'> {
   /** Null if the log was not read. */
@@ -270,7 +270,8 @@ describe('verification', () => {
     });
     const history = buildHealthyHistory({ start: buildStartOf(planned) });
     const input = { observation, diagnosis: diagnose(observation, RELEASES), history };
-    return listUnmetConditions({ ...input, stepTypes: STEP_TYPES, plan: planned }).map(
+    const instanceRecord = recordProbes(history.start, observation);
+    return listUnmetConditions({ ...input, instanceRecord, stepTypes: STEP_TYPES, plan: planned }).map(
       (unmet) => `${unmet.code === 'operation' ? unmet.says.of : unmet.code}${unmet.lasting ? '!' : ''}`,
     );
   }

@@ -36,7 +36,12 @@ import {
   recordEntry,
   type RemovalSpec,
 } from '../support/observation/removal.ts';
-import { buildClusterList, buildHealthyHistory, buildStartOf } from '../support/decisions/verification.ts';
+import {
+  buildClusterList,
+  buildHealthyHistory,
+  buildStartOf,
+  recordProbes,
+} from '../support/decisions/verification.ts';
 import { SNAP_LXD } from '../../src/domain/observation/packaging.ts';
 
 type Host = Omit<MemberSpec, 'name'>;
@@ -451,6 +456,7 @@ describe('an approved plan', () => {
     const unmet = listUnmetConditions({
       ...input,
       history: buildHealthyHistory({ start: buildStartOf({ baseline }) }),
+      instanceRecord: recordProbes(buildStartOf({ baseline }), observation),
     });
     return unmet.map((one) => (one.code === 'operation' ? `${one.says.of} ${one.member}` : one.code));
   }

@@ -11,6 +11,7 @@ import { convertMutes } from './format-13/mutes.ts';
 import { convertNotices } from './format-13/notices.ts';
 import { convertProblemRecords } from './format-13/problem-records.ts';
 import { convertRunTexts } from './format-13/run-texts.ts';
+import { convertInstanceRecords } from './format-14/instance-records.ts';
 
 const VERSION_1 = `
 CREATE TABLE run (
@@ -336,8 +337,10 @@ function migrateToVersion13(database: Database): void {
   convertProblemRecords(database);
 }
 
-/** Changes no table. It locks out Lockstep 0.8.0, which knows neither the comparison of a host nor a failed update. */
-const VERSION_14 = '';
+/** It also locks out Lockstep 0.8.0, which knows neither the comparison of a host nor a failed update. */
+function migrateToVersion14(database: Database): void {
+  convertInstanceRecords(database);
+}
 
 export const MIGRATIONS: readonly (string | ((database: Database) => void))[] = [
   VERSION_1,
@@ -353,7 +356,7 @@ export const MIGRATIONS: readonly (string | ((database: Database) => void))[] = 
   VERSION_11,
   VERSION_12,
   migrateToVersion13,
-  VERSION_14,
+  migrateToVersion14,
 ];
 
 /** The file's `application_id`, ASCII "LkSt". It prevents Lockstep from migrating another application's database. */

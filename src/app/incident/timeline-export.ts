@@ -8,10 +8,11 @@ import type { IncidentRecord } from '../../domain/incident/incident-record.ts';
 import type { Incident } from '../../domain/incident/incident.ts';
 import { MAX_LEAD_UP_MS } from '../../domain/incident/lead-up.ts';
 import { err, ok, type Result } from '../../domain/common/result.ts';
-import { addInterruptions } from '../../domain/incident/interruptions.ts';
+import { addRunDowntimes, type RecordedRun } from '../../domain/incident/run-downtimes.ts';
+import { movesInstances } from '../../domain/run/instance-causes.ts';
 import type { Run } from '../../domain/run/run.ts';
 import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
-import { findInterruptions } from '../../engine/execution/stored-interruptions.ts';
+import { findInstanceRecord } from '../../engine/execution/stored-instance-record.ts';
 import type { FileAttachment } from '../../ports/chat.ts';
 import type { TimelineQuery } from '../../ports/store.ts';
 import { buildReportFileName, REPORT_FORMAT_INFO, renderReport, type ReportFormat } from '../../report/formats.ts';
@@ -65,7 +66,7 @@ export async function loadReportSubject(deps: ExportDeps, scope: ExportScope): P
     cluster,
     incident,
     record: incident === null ? undefined : await loadFullRecord(deps.store, incident, found),
-    interruptions: run && (await findInterruptions(deps.store, run)),
+    instanceRecord: run && movesInstances(run.plan) ? await findInstanceRecord(deps.store, run) : undefined,
     entries,
     states,
     members: deps.clusters.find((each) => each.name === cluster)?.members.map((member) => member.name) ?? [],
@@ -85,12 +86,12 @@ async function loadFullRecord(
 ): Promise<IncidentRecord> {
   const record = await loadIncidentRecord(store, incident);
   const from = record.problems.reduce((first, problem) => Math.min(first, problem.from), incident.opened.at);
-  let { instances } = record;
+  const recorded: RecordedRun[] = [];
   for (const run of runs) {
-    const measured = await findInterruptions(store, run);
-    if (measured !== undefined) instances = addInterruptions(instances, measured, from, run);
+    const stored = await findInstanceRecord(store, run);
+    if (stored !== undefined) recorded.push({ run, record: stored });
   }
-  return { ...record, instances };
+  return { ...record, instances: addRunDowntimes(record.instances, recorded, from) };
 }
 
 export async function loadIncidentSubject(deps: ExportDeps, incident: Incident): Promise<ReportSubject> {

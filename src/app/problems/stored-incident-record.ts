@@ -1,5 +1,6 @@
 /** Stores what each incident owns. Whoever changes it holds the lock of the cluster's record. */
 import * as z from 'zod';
+import { IMPACT_GROUPS } from '../../domain/cluster/impact.ts';
 import type { ClusterName } from '../../domain/common/ids.ts';
 import { parseJson } from '../../domain/common/json.ts';
 import {
@@ -12,7 +13,6 @@ import {
 } from '../../domain/incident/incident-record.ts';
 import type { Incident } from '../../domain/incident/incident.ts';
 import { readTimelineRecord } from '../../domain/incident/timeline-record.ts';
-import { STORED_INSTANCE } from '../../engine/execution/stored-interruptions.ts';
 import type { ProblemRecord } from '../../domain/problems/record.ts';
 import { META_KEYS } from '../../ports/meta-keys.ts';
 import type { MetaEntry, Store } from '../../ports/store.ts';
@@ -43,9 +43,26 @@ const PROBLEM = z.object({
   users: z.object({ names: z.array(z.string()), count: z.number() }).optional(),
 });
 
+const CONDITION = z.enum(IMPACT_GROUPS);
+const START = { member: z.string(), after: z.number().nullable(), from: z.number() };
+const SPAN = z.object({ ...START, until: z.number(), to: z.number() });
+
+const INSTANCE = z.object({
+  name: z.string(),
+  current: z.object({ ...START, condition: CONDITION }).nullable(),
+  totals: z.array(
+    z.object({
+      condition: CONDITION,
+      least: z.number(),
+      most: z.number().nullable(),
+      spans: z.array(SPAN).default([]),
+    }),
+  ),
+});
+
 const RECORD = z.object({
   problems: lenientArray(PROBLEM),
-  instances: lenientArray(STORED_INSTANCE),
+  instances: lenientArray(INSTANCE),
   unlisted: z.array(z.string()),
   dismissed: lenientRecord(z.number()),
   isLeftToUsers: z.boolean(),

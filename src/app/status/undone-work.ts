@@ -9,11 +9,11 @@ import { isDone, readClusterPlacement } from '../../domain/cluster/undone-work.t
 import { parseJson } from '../../domain/common/json.ts';
 import type { ClusterObservation } from '../../domain/observation/observation.ts';
 import type { UndoneWork } from '../../domain/observation/undone-work.ts';
-import { listInterruptedInstances } from '../../domain/run/instance-outcome.ts';
+import { hasLeftInstances, listInterruptedInstances } from '../../domain/run/instance-outcome.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { isSettledBy, listUndoneChanges } from '../../domain/run/undone-work.ts';
 import { MINUTE_MS } from '../../domain/time/units.ts';
-import { loadExpectedInstances } from '../../engine/execution/stored-interruptions.ts';
+import { loadInstanceRecord } from '../../engine/execution/stored-instance-record.ts';
 import { META_KEYS } from '../../ports/meta-keys.ts';
 import { isTransientStoreError } from '../../ports/store.ts';
 import type { AppDeps } from '../context/deps.ts';
@@ -104,10 +104,10 @@ function forgetDone(record: UndoneRecord, observation: ClusterObservation): Undo
   };
 }
 
-/** Most runs move no instance, so their start record is not loaded. */
+/** Most runs move no instance, so their record is not loaded. */
 async function loadInterrupted({ store }: Deps, run: Run): Promise<NonNullable<ClusterObservation['interrupted']>> {
-  if (listInterruptedInstances(run).length === 0) return [];
-  return listInterruptedInstances(run, await loadExpectedInstances(store, run)).map((name) => ({ name, run: run.id }));
+  if (!hasLeftInstances(run)) return [];
+  return listInterruptedInstances(run, await loadInstanceRecord(store, run)).map((name) => ({ name, run: run.id }));
 }
 
 function toChangeKey(work: UndoneWork): string {

@@ -18,16 +18,20 @@ interface Stretch {
   readonly condition: ImpactGroup;
   readonly after: number | null;
   readonly from: number;
+  /** A run's step has shut the instance down. */
+  readonly isByStep?: true;
 }
 
 /** A stretch that has ended after `until`, and by `to`. */
 export interface Span extends Omit<Stretch, 'condition'> {
   readonly until: number;
   readonly to: number;
+  /** It was last seen at `to`, and may have lasted longer. */
+  readonly isEndUnknown?: true;
 }
 
-/** `most` is null if the start of a stretch was not observed. */
-interface Total {
+/** `most` is null if the start or the end of a stretch was not observed. */
+export interface Total {
   readonly condition: ImpactGroup;
   readonly least: number;
   readonly most: number | null;
@@ -43,11 +47,8 @@ export interface OwnedInstance {
   readonly totals: readonly Total[];
 }
 
-/** A stretch ended after `until`, and by `to`. */
-interface StretchEnd {
+interface StretchEnd extends Pick<Span, 'until' | 'to' | 'isEndUnknown'> {
   readonly condition: ImpactGroup;
-  readonly until: number;
-  readonly to: number;
 }
 
 /** Starts a stretch for each of the instances that has none. */
@@ -67,16 +68,17 @@ export function takeInstances(
 
 export function endStretch(
   { name, current, totals }: OwnedInstance,
-  { condition, until, to }: StretchEnd,
+  { condition, until, to, isEndUnknown }: StretchEnd,
 ): OwnedInstance {
   if (current === null) return { name, current, totals };
-  const { member, after, from } = current;
+  const { member, after, from, isByStep } = current;
+  const marks = { ...(isByStep && { isByStep }), ...(isEndUnknown && { isEndUnknown }) };
   const { least = 0, most = 0, spans = [] } = totals.find((total) => total.condition === condition) ?? {};
   const total = {
     condition,
     least: least + Math.max(0, until - from),
-    most: most === null || after === null ? null : most + Math.max(0, to - after),
-    spans: appendSpan(spans, { member, after, from, until: Math.max(from, until), to }),
+    most: most === null || after === null || isEndUnknown ? null : most + Math.max(0, to - after),
+    spans: appendSpan(spans, { member, after, from, until: Math.max(from, until), to, ...marks }),
   };
   return { name, current: null, totals: [...totals.filter((other) => other.condition !== condition), total] };
 }

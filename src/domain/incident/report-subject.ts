@@ -8,7 +8,8 @@ import type { Incident } from './incident.ts';
 import { listProblemRows, sortByHarm, type ProblemRow } from './problem-rows.ts';
 import { readTimelineRecord } from './timeline-record.ts';
 import { MINUTE_MS } from '../time/units.ts';
-import type { Interruptions } from './interruptions.ts';
+import type { RunInstanceRecord } from '../run/instance-record.ts';
+import { listRunDowntimes } from './run-downtimes.ts';
 import type { Run } from '../run/run.ts';
 import type { MemberState } from '../cluster/member-state.ts';
 import { getStepTraits } from '../run/step-traits.ts';
@@ -50,7 +51,7 @@ export interface ReportSubjectInput {
   /** What the incident owns. Without it, that is read from the entries. */
   readonly record?: IncidentRecord | undefined;
   /** What the run has measured, if the export is about one that evacuates or restores. */
-  readonly interruptions?: Interruptions | undefined;
+  readonly instanceRecord?: RunInstanceRecord | undefined;
 }
 
 /** Epoch ms, inclusive at both ends. */
@@ -89,9 +90,9 @@ export function createReportSubject(input: ReportSubjectInput): ReportSubject {
   const all = orderTimeline([...input.states, ...markStops(input)]).map(({ entry }) => entry);
   const runs = [...input.runs].sort((a, b) => a.createdAt - b.createdAt || compare(a.id, b.id));
   const run = input.kind === 'run' ? (runs.find(({ id }) => id === input.name) ?? null) : null;
-  const record =
-    run === null ? readRecord(input) : { ...EMPTY_INCIDENT_RECORD, instances: input.interruptions?.instances ?? [] };
-  const probedAt = input.interruptions?.probedAt ?? input.lastProbeAt ?? input.madeAt;
+  const instances = listRunDowntimes(input.instanceRecord ?? { changes: [] });
+  const record = run === null ? readRecord(input) : { ...EMPTY_INCIDENT_RECORD, instances };
+  const probedAt = input.instanceRecord?.probedAt ?? input.lastProbeAt ?? input.madeAt;
   const knownUntil = Math.min(input.incident?.resolved?.at ?? Infinity, probedAt);
   // What happened while a run waited for its start is not the run's.
   const states = run?.startedAt === null ? [] : all.filter((entry) => getReportedState(entry) !== null);

@@ -1,4 +1,4 @@
-/** Compares what a plan says about each instance with the members' processes and the cluster's records. */
+/** Compares what a plan says about each instance with the run's record, the members' processes and the cluster's records. */
 import { createStateReader } from '../cluster/instance-state.ts';
 import { groupCopies, readPlacement, toProcessName } from '../cluster/instances.ts';
 import { type MemberName, memberNames } from '../common/ids.ts';
@@ -12,6 +12,8 @@ import type { RebootTypes } from '../plan/operations/evacuation.ts';
 import type { SkipReason } from '../timeline/run-details.ts';
 import { listMovedInstances } from './host-progress.ts';
 import { readHostResult } from './host-results.ts';
+import { listStillEvacuated } from './instance-causes.ts';
+import { groupHistories, type RunInstanceRecord, isStoppedByStep, isStoppedByUser } from './instance-record.ts';
 import { isEnded, type Run } from './run.ts';
 import { listAffectedMembers, listRunSteps, type RunStep } from './steps.ts';
 
@@ -19,26 +21,24 @@ type Members = readonly string[];
 /** `isWanted`: it ran before or is to be started. `on` is empty if the plan promises nothing. */
 type Planned = InstanceRef & { readonly isWanted: boolean; readonly isRunning: boolean; readonly on: Members };
 
-/** The process names of the instances that ran when the run started and that no user has stopped, if they were saved. */
-interface RunningAtStart {
-  readonly instances?: readonly { readonly name: string }[];
+/** Whether the run has halted with instances that it may have stopped. */
+export function hasLeftInstances(run: Run): boolean {
+  const isHalted = run.state === 'paused' || (isEnded(run.state) && run.state !== 'succeeded');
+  return isHalted && run.strategy !== 'remove' && (hasUnknownOutcome(run) || findInstanceOutcome(run) !== undefined);
 }
 
 /**
  * Returns the process names of the instances that an evacuation or restore may have stopped before the run halted. Every
  * halt reads the members, or records that it could not. A later stop is not the run's.
  */
-export function listInterruptedInstances(run: Run, start: RunningAtStart = {}): readonly string[] {
-  const isHalted = run.state === 'paused' || (isEnded(run.state) && run.state !== 'succeeded');
-  const planned = isHalted && run.strategy !== 'remove' ? listPlanned(run, start, []) : [];
-  const outcome = findInstanceOutcome(run);
-  const isUncertain = hasUnknownOutcome(run) || (outcome !== undefined && outcome.unread.length > 0);
+export function listInterruptedInstances(run: Run, record: RunInstanceRecord): readonly string[] {
+  if (!hasLeftInstances(run)) return [];
+  const { stopped = [], unread = [] } = findInstanceOutcome(run) ?? {};
+  if (!hasUnknownOutcome(run) && unread.length === 0) return stopped;
   const restored: Members = memberNames(listRunSteps(run).filter(isFinishedRestore));
   const isBack = ({ on }: Planned): boolean => on.length > 0 && on.every((member) => restored.includes(member));
-  return planned
-    .filter(({ isWanted }) => isWanted)
-    .filter((one) => outcome?.stopped.includes(toProcessName(one)) === true || (isUncertain && !isBack(one)))
-    .map(toProcessName);
+  const uncertain = listPlanned(run, record, []).filter((instance) => instance.isWanted && !isBack(instance));
+  return [...new Set([...uncertain.map(toProcessName), ...stopped])];
 }
 
 /** Such a step has seen the member's instances run. */
@@ -62,27 +62,19 @@ function hasUnknownOutcome(run: Run): boolean {
   );
 }
 
-/** Whether an evacuation or a restore is done, and no other has been sent or was only marked as done. */
-function areMovesDone(run: Run): boolean {
-  const sent = listRunSteps(run).filter(
-    ({ call, record }) => (call.kind === 'evacuate' || call.kind === 'restore') && record.attempts > 0,
-  );
-  return sent.length > 0 && sent.every(({ record }) => record.state === 'done' && record.takenBy === undefined);
-}
-
 /** Until all steps are done, only an instance that runs where it is not recorded differs from the plan. */
 export function compareInstances(
   run: Run,
   observation: ClusterObservation,
-  start: RunningAtStart = {},
+  record: RunInstanceRecord,
 ): readonly RunEvent<'instances'>[] {
   const { members } = observation;
   const hosts = members.filter(({ member }) => !listSkippedMembers(run.plan).includes(member));
-  const planned = new Map(listPlanned(run, start, memberNames(members)).map((one) => [toProcessName(one), one]));
-  // A step also knows the instances that were created after the plan, and names them `PROJECT/NAME`.
-  const labels = run.steps.flatMap(({ note }) => (note?.code === 'answer' && note.values['stopped']?.split(',')) || []);
-  const wanted = new Set(labels.map((label) => label.replace('/', '_')));
-  for (const [name, { isWanted }] of planned) if (isWanted) wanted.add(name);
+  const planned = new Map(listPlanned(run, record, memberNames(members)).map((one) => [toProcessName(one), one]));
+  const wanted = new Set([...planned].flatMap(([name, { isWanted }]) => (isWanted ? name : [])));
+  // The record also has the instances that were created after the plan.
+  for (const [name, history] of groupHistories(record))
+    if (isStoppedByStep(history) && !isStoppedByUser(history)) wanted.add(name);
   if (planned.size + wanted.size === 0 || hasUnknownOutcome(run)) return [];
   const [copies, placement] = [groupCopies(members), readPlacement(hosts)];
   const { locations, isComplete } = placement;
@@ -95,33 +87,24 @@ export function compareInstances(
   const unread: Members = memberNames(involved.filter(({ facts }) => !isComplete || facts?.instances == null));
   const isRead = (name: string): boolean => isComplete && !unread.includes(locations.get(name) ?? '');
   const isFinal = run.steps.every(({ state }) => state === 'done');
-  // The steps have checked each instance, so whatever the cluster has recorded since then is a user's change.
-  const isChangedByUser = (name: string): boolean => {
+  // The steps have checked each instance, so the cluster's records then take the place of the plan.
+  const isAsRecorded = (name: string, on: Members): boolean => {
     if (!isFinal || placement.stopped === null || run.strategy === 'remove') return false;
-    const [recordedOn, { isWanted = false, isRunning = false, on = [] }] = [
-      locations.get(name),
-      planned.get(name) ?? {},
-    ];
-    if (recordedOn === undefined) return true;
-    if (!copies.has(name)) return getState(name) === 'stopped' && (isRunning || !isWanted);
-    return run.strategy !== 'evacuate' || on.includes(recordedOn);
+    if (!copies.has(name)) return ['stopped', 'deleted'].includes(getState(name));
+    return run.strategy !== 'evacuate' || on.includes(locations.get(name) ?? '');
   };
   const differing = [...planned].flatMap(([name, { isRunning, on }]) => {
     const [recordedOn, runsOn] = [locations.get(name) ?? null, memberNames(copies.get(name) ?? [])];
-    const isMet = (on.includes(recordedOn ?? '') && isRunning === runsOn.length > 0) || isChangedByUser(name);
+    const isMet = (on.includes(recordedOn ?? '') && isRunning === runsOn.length > 0) || isAsRecorded(name, on);
     const differs = on.length > 0 && isRead(name) && (runsOn.some((one) => one !== recordedOn) || (isFinal && !isMet));
     return differs ? [{ name, planned: { isRunning, on }, recordedOn, runsOn }] : [];
   });
   // Nothing starts on an evacuated member, so its host need not answer.
   const evacuated = listStillEvacuated(run);
   const isOnEvacuated = (name: string): boolean => evacuated.includes(locations.get(name) ?? '');
-  const haveMovesEnded = areMovesDone(run);
-  // A step that is done has seen the instances run where it has moved them.
-  const isStoppedByUser = (name: string): boolean =>
-    haveMovesEnded && !isOnEvacuated(name) && placement.stopped !== null && getState(name) === 'stopped';
-  const stopped = [...wanted]
-    .filter((name) => locations.has(name) && (isRead(name) || isOnEvacuated(name)) && !copies.has(name))
-    .filter((name) => !isChangedByUser(name) && !isStoppedByUser(name));
+  const stopped = [...wanted].filter(
+    (name) => locations.has(name) && (isRead(name) || isOnEvacuated(name)) && !copies.has(name),
+  );
   return [differing, stopped, unread].flat().length === 0 ? [] : [{ code: 'instances', differing, stopped, unread }];
 }
 
@@ -130,15 +113,6 @@ export function reportMovedInstances(run: Run, { members }: ClusterObservation):
   const placed = [...readPlacement(members).locations].map(([name, member]) => ({ name, member }));
   const moved = listMovedInstances(run, placed);
   return moved.length === 0 ? [] : [{ code: 'instances-moved', moved }];
-}
-
-/** Lists the members that the run has evacuated to the end, and has not begun to restore. */
-function listStillEvacuated(run: Run): Members {
-  const evacuations = listRunSteps(run).filter(
-    ({ call, record }) => call.kind === 'evacuate' && record.state === 'done',
-  );
-  const restored = listAffectedMembers(run, 'restore');
-  return memberNames(evacuations).filter((member) => !restored.includes(member));
 }
 
 export function findInstanceOutcome({ explanation }: Run): RunEvent<'instances'> | undefined {
@@ -167,13 +141,17 @@ function withoutSkippedHosts<Details extends RebootTypes['details']>(details: De
   return { ...details, hosts, notNeeded, needUnknown };
 }
 
-/** A plan can be days old, so it promises nothing for an instance that a user stopped before the run started. */
-function listPlanned(run: Run, { instances }: RunningAtStart, all: Members): readonly Planned[] {
+/** A plan can be days old, so it promises nothing for an instance that was stopped before the run, or by a user since. */
+function listPlanned(run: Run, record: RunInstanceRecord, all: Members): readonly Planned[] {
+  const [histories, running] = [groupHistories(record), new Set(record.running.map(({ name }) => name))];
   const planned = listFinalStates(run, all);
-  // These two start instances that were not running.
-  if (instances === undefined || run.strategy === 'restore' || run.strategy === 'remove') return planned;
-  const running = new Set(instances.map(({ name }) => name));
-  return planned.filter((instance) => !instance.isWanted || running.has(toProcessName(instance)));
+  // A rescue that has failed to start an instance leaves it recorded as stopped, as a user does.
+  if (run.strategy === 'remove') return planned;
+  return planned.filter((instance) => {
+    const name = toProcessName(instance);
+    const isExpected = running.has(name) || histories.has(name) || run.strategy === 'restore';
+    return !instance.isWanted || (isExpected && !isStoppedByUser(histories.get(name)));
+  });
 }
 
 /** Lists the final state of the instances that the run has begun to move. A later entry overrides an earlier one. */

@@ -84,10 +84,10 @@ function stopsInstances({ plan }: VerificationInput, member: MemberName): boolea
 }
 
 function checkInstancesAlive(
-  { plan: { baseline }, observation, history, readiness = [] }: VerificationInput,
+  { plan: { baseline }, observation, history, instanceRecord: record }: VerificationInput,
   member: MemberName,
   facts: MemberFacts,
 ): readonly UnmetCondition[] {
-  const instances = checkInstances({ start: history.start, baseline, readiness, observation }, member);
+  const instances = checkInstances({ start: history.start, baseline, record, observation }, member);
   return facts.instances === null ? instances : [...checkLxcfs(baseline, member, facts), ...instances];
 }

@@ -3,9 +3,10 @@ import { groupBy } from '../common/group-by.ts';
 import type { StepKind } from '../plan/step-kinds.ts';
 import type { RunEvent } from '../timeline/event-payloads.ts';
 import { INSTANCE_CHANGES, type InstanceChange } from '../timeline/run-details.ts';
+import { listNamedInstances } from '../run/instance-causes.ts';
 import type { Run } from '../run/run.ts';
 import { type InstanceOutcome, traceInstances } from './instances.ts';
-import type { DaemonReadiness, InstanceEvidence } from './types.ts';
+import type { InstanceEvidence } from './types.ts';
 
 const MAX_NAMES = 10;
 /** LXD's limit on the names of a project and an instance. It is enforced here because they come from the process table. */
@@ -19,16 +20,6 @@ const OWN_CHANGES: readonly (readonly [StepKind, readonly InstanceChange[]])[] =
   ['rescue-instances', ['moved', 'started']],
   ['stop-plain', ['restarted', 'stopped']],
 ];
-
-/** Lists when the steps saw a daemon ready, in the order of the plan. */
-export function listReadiness({ steps }: Pick<Run, 'steps'>): readonly DaemonReadiness[] {
-  return steps.flatMap(({ member, note }) => {
-    const values = note?.code === 'answer' ? note.values : {};
-    const uptimeS = /^\d{1,12}(?:\.\d+)?$/.exec(values['ready-at'] ?? '')?.[0];
-    const requested = values['requested']?.split(',') ?? [];
-    return uptimeS === undefined ? [] : [{ member, afterBootMs: Math.round(Number(uptimeS) * 1000), requested }];
-  });
-}
 
 /** Returns the events that name the instances which the daemons started, the steps repaired, or others changed. */
 export function reportInstanceChanges(
@@ -60,9 +51,8 @@ export function reportInstanceChanges(
 
 /** An evacuation or a restore also starts an instance that has died while it was away, or that a user has moved. */
 function reportRepairs(steps: Run['steps'], repair: RunEvent<'instances-repaired'>['repair']): readonly RunEvent[] {
-  const labels = steps.flatMap(({ note }) => (note?.code === 'answer' && note.values[repair]?.split(',')) || []);
-  const repaired = summarize(labels.map((label) => ({ name: label.replace('/', '_') })));
-  return labels.length === 0 ? [] : [{ code: 'instances-repaired', repair, ...repaired }];
+  const repaired = steps.flatMap((step) => listNamedInstances(step, repair)).map((name) => ({ name }));
+  return repaired.length === 0 ? [] : [{ code: 'instances-repaired', repair, ...summarize(repaired) }];
 }
 
 function summarize(outcomes: readonly Pick<InstanceOutcome, 'name'>[]): {

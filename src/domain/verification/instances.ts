@@ -1,12 +1,12 @@
 /**
- * Follows the instances from the start of a run to a later probe. Users may stop, restart, move and delete them
- * meanwhile, which the cluster records. An instance that has died, or that the run's own step shut down, fails the run.
+ * Judges a run's record of instances. Users may stop, restart, move and delete them meanwhile. An instance that has died,
+ * or that the run's own step shut down, fails the run.
  */
-import { createStateReader } from '../cluster/instance-state.ts';
-import { fromProcessName, readPlacement, toProcessName } from '../cluster/instances.ts';
+import { groupCopies, readPlacement, toProcessName } from '../cluster/instances.ts';
 import { type MemberName, memberNames } from '../common/ids.ts';
 import type { InstanceChange } from '../timeline/run-details.ts';
-import type { ClusterObservation, MemberFacts, RunningInstance } from '../observation/observation.ts';
+import type { ClusterObservation } from '../observation/observation.ts';
+import { groupHistories, type InstanceHistory, isStoppedByUser, listOpenStops } from '../run/instance-record.ts';
 import type { InstanceAtStart, InstanceEvidence, UnmetCondition } from './types.ts';
 
 /**
@@ -36,83 +36,55 @@ export function listInstancesAtStart({ members }: ClusterObservation): readonly 
   );
 }
 
-/**
- * Returns the start record with a mark on the instances that are stopped now, or null if none is new. A new daemon starts
- * such an instance if it has `boot.autostart`, which would otherwise look as if the run had shut it down.
- */
-export function markStoppedInstances(evidence: InstanceEvidence): readonly InstanceAtStart[] | null {
-  // After a reboot, the record does not show that the instance was stopped before the host went down.
-  const rebooted = listRebooted(evidence);
-  const outcomes = traceInstances(evidence).filter(({ member }) => !rebooted.includes(member));
-  const stopped = new Set(outcomes.flatMap(({ name, outcome }) => (outcome === 'stopped' ? name : [])));
-  const isNew = ({ name, wasStopped }: InstanceAtStart): boolean => stopped.has(name) && wasStopped !== true;
-  const { instances } = evidence.start;
-  return instances.some(isNew) ? instances.map((one) => (isNew(one) ? { ...one, wasStopped: true } : one)) : null;
-}
-
 /** Returns what has become of each instance on the members whose processes were read, both at the start and now. */
-export function traceInstances(evidence: InstanceEvidence): readonly InstanceOutcome[] {
-  const { start, baseline, observation } = evidence;
-  const placement = readPlacement(observation.members);
-  const getState = createStateReader(observation, placement);
+export function traceInstances({ start, baseline, record, observation }: InstanceEvidence): readonly InstanceOutcome[] {
+  const [histories, copies] = [groupHistories(record), groupCopies(observation.members)];
+  const areRecordsRead = readPlacement(observation.members).stopped !== null;
+  const trace = ({ name, member, isRecorded }: InstanceAtStart): Outcome => {
+    const [history = [], runsOn] = [histories.get(name), memberNames(copies.get(name) ?? [])];
+    if (runsOn.includes(member)) return judgeRestart(history);
+    if (runsOn.length > 0 && areRecordsRead) return 'moved';
+    if (isStoppedByUser(history)) return 'stopped';
+    if (history.at(-1)?.kind === 'deleted' && isRecorded) return 'deleted';
+    return areRecordsRead ? 'died' : 'unknown';
+  };
   const known = new Set(start.instances.map(({ name }) => name));
-  const before = start.instances;
   return observation.members.flatMap(({ member, facts }) => {
     if (facts?.instances == null || !baseline.instances.some((entry) => entry.member === member)) return [];
-    const running = new Map(facts.instances.running.map((instance) => [instance.name, instance]));
-    const trace = ({ name, pid, isRecorded, wasStopped }: InstanceAtStart): Outcome => {
-      const current = running.get(name);
-      if (current?.pid === pid) return 'unchanged';
-      if (current !== undefined) {
-        if (!hasRebooted(evidence, member, facts) && !isAutostarted(evidence, member, facts, current))
-          return 'restarted';
-        return wasStopped ? 'autostarted' : 'shut-down';
-      }
-      if (placement.stopped === null) return 'unknown';
-      const state = getState(name);
-      if (state === 'running' || state === 'recorded-stopped') return 'moved';
-      if (state === 'stopped') return state;
-      return state === 'deleted' && isRecorded ? 'deleted' : 'died';
-    };
-    const added = [...running.values()].filter(({ name }) => !known.has(name));
+    const earlier = start.instances.filter((instance) => instance.member === member);
+    const added = facts.instances.running.filter(({ name }) => !known.has(name));
     return [
-      ...before.filter((one) => one.member === member).map((one) => ({ name: one.name, member, outcome: trace(one) })),
-      ...added.map((instance): InstanceOutcome => {
-        const outcome = isAutostarted(evidence, member, facts, instance) ? 'autostarted' : 'started';
-        return { name: instance.name, member, outcome };
+      ...earlier.map((instance) => ({ name: instance.name, member, outcome: trace(instance) })),
+      ...added.map(({ name }): InstanceOutcome => {
+        return { name, member, outcome: isAutostarted(histories.get(name) ?? []) ? 'autostarted' : 'started' };
       }),
     ];
   });
 }
 
+/** Judges an instance that runs where it ran at the start, by its last start and the stops that led to it. */
+function judgeRestart(history: InstanceHistory): Outcome {
+  if (history.at(-1)?.kind !== 'started') return 'unchanged';
+  const causes = new Set(listOpenStops(history.slice(0, -1)).map(({ cause }) => cause));
+  // After a reboot, the cluster's records do not show that the instance was stopped before the host went down.
+  if (causes.has('host')) return 'shut-down';
+  if (!isAutostarted(history)) return 'restarted';
+  return causes.has('user') ? 'autostarted' : 'shut-down';
+}
+
+/** A start whose cause is unknown counts against the run. */
+function isAutostarted(history: InstanceHistory): boolean {
+  const cause = history.at(-1)?.cause;
+  return cause === 'host' || cause === 'unknown';
+}
+
 /** Returns the members whose host has rebooted since the run's start. */
-export function listRebooted(evidence: InstanceEvidence): readonly MemberName[] {
-  return memberNames(evidence.observation.members.filter(({ member, facts }) => hasRebooted(evidence, member, facts)));
-}
-
-function hasRebooted({ start }: InstanceEvidence, member: MemberName, facts: MemberFacts | null): boolean {
-  const before = start.bootIds[member] ?? null;
-  return before !== null && facts?.bootId !== undefined && facts.bootId !== before;
-}
-
-/**
- * A daemon starts instances by itself only before it reports that it is ready. Requests that waited for it run at the
- * same time, but each of them has an operation. A time that is unknown counts against the run.
- */
-function isAutostarted(
-  { start, readiness }: InstanceEvidence,
-  member: MemberName,
-  { process }: MemberFacts,
-  { name, ageMs, afterBootMs }: RunningInstance,
-): boolean {
-  if (process !== null && process.pid === start.pids[member]) return false;
-  if (process?.ageMs === undefined || ageMs === undefined || afterBootMs === undefined) return true;
-  if (ageMs > process.ageMs) return false;
-  const daemonStartMs = afterBootMs + ageMs - process.ageMs;
-  const ready = readiness.find((one) => one.member === member && one.afterBootMs >= daemonStartMs);
-  return (
-    ready === undefined || (afterBootMs <= ready.afterBootMs && !ready.requested.includes(fromProcessName(name).name))
-  );
+export function listRebooted({ start, observation }: InstanceEvidence): readonly MemberName[] {
+  const rebooted = observation.members.filter(({ member, facts }) => {
+    const before = start.bootIds[member] ?? null;
+    return before !== null && facts?.bootId !== undefined && facts.bootId !== before;
+  });
+  return memberNames(rebooted);
 }
 
 /** Returns the conditions that the member's instances do not meet. */

@@ -4,6 +4,7 @@ import type { Diagnosis } from '../diagnosis/types.ts';
 import type { ClusterObservation } from '../observation/observation.ts';
 import type { Baseline } from '../plan/baseline.ts';
 import type { Plan } from '../plan/plan.ts';
+import type { RunInstanceRecord } from '../run/instance-record.ts';
 import type { UnmetCheckParams } from '../timeline/run-details.ts';
 import type { StepTraitsByKind } from '../plan/step-type.ts';
 
@@ -26,23 +27,13 @@ export interface InstanceAtStart {
   readonly name: string;
   /** The cluster was known to have a record of it. Only then does a missing record show that it was deleted. */
   readonly isRecorded: boolean;
-  /** A gate has since found it recorded as stopped, so no later step has shut it down. */
-  readonly wasStopped?: true;
-}
-
-/** A step has seen a member's daemon ready. */
-export interface DaemonReadiness {
-  readonly member: MemberName;
-  /** The host's uptime at that moment. */
-  readonly afterBootMs: number;
-  /** The instances that users had just asked to start or restart, without their projects. */
-  readonly requested: readonly string[];
 }
 
 export interface InstanceEvidence {
   readonly start: StartRecord;
   readonly baseline: Baseline;
-  readonly readiness: readonly DaemonReadiness[];
+  /** Already updated with `observation`. */
+  readonly record: RunInstanceRecord;
   readonly observation: ClusterObservation;
 }
 
@@ -74,7 +65,8 @@ export interface VerificationInput {
   readonly diagnosis: Diagnosis;
   /** The history, already updated with `observation`. */
   readonly history: VerifyHistory;
-  readonly readiness?: readonly DaemonReadiness[];
+  /** The same holds for the record. */
+  readonly instanceRecord: RunInstanceRecord;
   /** The settings that the run changed temporarily have been restored, so they are verified too. */
   readonly areSettingsRestored?: boolean;
 }

@@ -4,10 +4,6 @@
  */
 import * as z from 'zod';
 import type { Baseline } from '../../domain/plan/baseline.ts';
-import type { ClusterObservation } from '../../domain/observation/observation.ts';
-import { listReadiness } from '../../domain/verification/instance-changes.ts';
-import { markStoppedInstances } from '../../domain/verification/instances.ts';
-import type { InstanceEvidence } from '../../domain/verification/types.ts';
 import type { Run } from '../../domain/run/run.ts';
 import type { StartRecord } from '../../domain/verification/index.ts';
 import { META_KEYS } from '../../ports/meta-keys.ts';
@@ -40,22 +36,6 @@ export async function loadRunStart(store: Store, run: Run): Promise<RunStart> {
   return start.data;
 }
 
-/** Returns what the instance check needs to judge this probe. */
-export async function loadInstanceEvidence(
-  store: Store,
-  run: Run,
-  observation: ClusterObservation,
-): Promise<InstanceEvidence> {
-  const start = await loadRunStart(store, run);
-  return { start, baseline: start.baseline, readiness: listReadiness(run), observation };
-}
-
-/** Saves which of the instances users have stopped so far. */
-export async function recordStoppedInstances(store: Store, run: Run, evidence: InstanceEvidence): Promise<void> {
-  const instances = markStoppedInstances(evidence);
-  if (instances !== null) await saveRunStart(store, run, { ...(await loadRunStart(store, run)), instances });
-}
-
 const member = z.string().transform(requireMemberName);
 const PIDS = z.array(z.number());
 const BY_MEMBER = z.record(z.string(), z.number().nullable());
@@ -74,15 +54,5 @@ const RUN_START_SCHEMA = z.looseObject({
   pids: BY_MEMBER,
   bootIds: z.record(z.string(), z.string().nullable()).default({}),
   misplaced: z.array(z.string()).exactOptional(),
-  instances: z
-    .array(
-      z.object({
-        member,
-        pid: z.number(),
-        name: z.string(),
-        isRecorded: z.boolean(),
-        wasStopped: z.literal(true).exactOptional(),
-      }),
-    )
-    .default([]),
+  instances: z.array(z.object({ member, pid: z.number(), name: z.string(), isRecorded: z.boolean() })).default([]),
 });

@@ -15,7 +15,8 @@ import { formatFindingName } from '../../advice/finding-advice.ts';
 import { formatMeasuredDowntime } from '../../messages/runs/downtime.ts';
 import { formatMitigationReason } from '../../messages/runs/verification.ts';
 import type { RolledBackRun } from '../../ports/store.ts';
-import { loadInstanceEvidence } from '../admission/start-record.ts';
+import { loadRunStart } from '../admission/start-record.ts';
+import { loadInstanceRecord } from '../execution/stored-instance-record.ts';
 import { createJournal } from '../journal.ts';
 import type { VerifiedOutcome } from '../outcome.ts';
 import type { RunSnapshot } from '../reprobe.ts';
@@ -41,15 +42,16 @@ export async function completeVerifiedRun(context: RunContext, { run, snapshot }
   const { journal, deps, id } = context;
   await deps.failpoints.hit('before-end');
   const verdict = (await deps.recordProbe?.(context.cluster, snapshot)) ?? null;
-  const seconds = Math.max(1, Math.round((deps.clock.nowMs() - (run.startedAt ?? run.createdAt)) / 1000));
+  const seconds = Math.max(1, Math.round((journal.nowMs() - (run.startedAt ?? run.createdAt)) / 1000));
   const remainingSettings = listUnrevertedChanges(run, { isEnding: true }).filter(
     ({ code }) => code === 'refreshes-held' || code === 'store-closed' || code === 'settings-left',
   );
   const holdsRefreshes = remainingSettings.some(({ code }) => code === 'refreshes-held');
   const overrides = listManualOverrides(STEP_TYPES, run);
   const state = overrides.length === 0 ? 'succeeded' : 'accepted';
-  const evidence = await loadInstanceEvidence(deps.store, run, snapshot.observation);
-  const instances = compareInstances(run, snapshot.observation, evidence.start);
+  const [start, record] = [await loadRunStart(deps.store, run), await loadInstanceRecord(deps.store, run)];
+  const evidence = { start, baseline: start.baseline, record, observation: snapshot.observation };
+  const instances = compareInstances(run, snapshot.observation, record);
   const changes = reportInstanceChanges({ ...run, plan: withoutSkippedStages(run) }, evidence);
   const remaining = reportRemainingProblem(run.plan, diagnosis);
   const summary = [

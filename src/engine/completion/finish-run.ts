@@ -19,7 +19,7 @@ import { reprobeCluster } from '../reprobe.ts';
 import type { RunContext } from '../run-context.ts';
 import { removeOwnPatch, releaseMembers } from './clean-up.ts';
 import { completeVerifiedRun } from './complete-verified.ts';
-import { loadExpectedInstances, recordInterruptions } from '../execution/stored-interruptions.ts';
+import { updateInstanceRecord } from '../execution/stored-instance-record.ts';
 
 export async function finishRun(context: RunContext, outcome: RunOutcome): Promise<Run> {
   switch (outcome.kind) {
@@ -84,9 +84,8 @@ function adviseAfterPause(run: Run, why: readonly RunEvent[]): RunEvent {
 async function inspectInstances(context: RunContext, run: Run): Promise<readonly [readonly RunEvent[], RunEvent?]> {
   if (!['evacuate', 'restore', 'reboot', 'update-hosts', 'remove'].includes(run.strategy)) return [[]];
   const { observation, diagnosis } = await reprobeCluster(context);
-  await recordInterruptions(context.deps.store, run, observation);
-  const expected = await loadExpectedInstances(context.deps.store, run);
-  const instances = [...compareInstances(run, observation, expected), ...reportMovedInstances(run, observation)];
+  const record = await updateInstanceRecord(context.deps.store, run, observation);
+  const instances = [...compareInstances(run, observation, record), ...reportMovedInstances(run, observation)];
   const hasCopy = diagnosis.findings.some((one) => risksSecondCopy(one) || one.kind === 'instance-unverified');
   return hasCopy ? [instances, { code: 'explain', cluster: run.cluster }] : [instances];
 }

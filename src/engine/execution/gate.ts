@@ -9,6 +9,7 @@ import { risksSecondCopy } from '../../domain/finding/finding.ts';
 import { OPERATION_WAIT_MS } from '../../domain/maintenance/running-operations.ts';
 import type { RunEvent } from '../../domain/timeline/event-payloads.ts';
 import { checkStageGate, checkStopGate } from '../../planner/plan-operation.ts';
+import type { RunInstanceRecord } from '../../domain/run/instance-record.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { findGateWaitS, getStepTraits, mayStopOnlineDaemon } from '../../domain/run/step-traits.ts';
 import { checkInstances, listRebooted } from '../../domain/verification/instances.ts';
@@ -31,13 +32,13 @@ import { formatShutdownDelay } from '../../messages/plans/shutdown.ts';
 import { formatStageTitle } from '../../messages/plans/stages.ts';
 import { formatRefusalReason } from '../../messages/refusals/index.ts';
 import { checkPermission } from '../admission/permission.ts';
-import { loadInstanceEvidence, loadRunStart, recordStoppedInstances } from '../admission/start-record.ts';
+import { loadRunStart } from '../admission/start-record.ts';
 import { computeStageLeaseMs, extendLease } from '../lease/run-lease.ts';
 import { buildPlanInput, reprobeForPlan, type RunSnapshot } from '../reprobe.ts';
 import type { RunContext } from '../run-context.ts';
 import { readProcedure } from '../../domain/plan/plan.ts';
 import { getPackaging } from '../../domain/observation/packaging.ts';
-import { recordInterruptions } from './stored-interruptions.ts';
+import { updateInstanceRecord } from './stored-instance-record.ts';
 
 const PROBE_INTERVAL_MS = 1_000;
 /** Most waits end with the next probe, and are worth an edit of the card only if probes take this long. */
@@ -92,7 +93,7 @@ export async function awaitGate(context: RunContext, run: Run, step: Step): Prom
   let faultySince: number | undefined;
   for (;;) {
     const snapshot = await joinProbe(context, run, step);
-    await recordInterruptions(deps.store, run, snapshot.observation);
+    const record = await updateInstanceRecord(deps.store, await journal.read(), snapshot.observation);
     const now = deps.clock.monotonicMs();
     if (draining.aborted || (await journal.read()).abortRequestedBy !== null) return { kind: 'interrupted' };
     const waitedMs = now - (closedAt ?? now);
@@ -107,7 +108,7 @@ export async function awaitGate(context: RunContext, run: Run, step: Step): Prom
       if (why !== null) return { kind: 'closed', why: [why] };
     }
     const blockers = await findBlockers(context, run, step, input);
-    const unmet = gate?.checksInstances ? await checkStoppedMembers(context, snapshot) : [];
+    const unmet = gate?.checksInstances ? await checkStoppedMembers(context, snapshot, record) : [];
     if (blockers.length + unmet.length === 0) {
       const delay = explainShutdownDelay(input, step);
       if (delay !== null || closedAt !== undefined) await showWait(context, delay);
@@ -162,13 +163,14 @@ async function findBlockers(
 async function checkStoppedMembers(
   context: RunContext,
   { observation, diagnosis }: RunSnapshot,
+  instances: RunInstanceRecord,
 ): Promise<readonly UnmetCondition[]> {
   const run = await context.journal.read();
   const stops = listRunSteps(run).filter(
     ({ call, record }) => getStepTraits(call.kind).stopsDaemon && record.state === 'done',
   );
-  const evidence = await loadInstanceEvidence(context.deps.store, run, observation);
-  await recordStoppedInstances(context.deps.store, run, evidence);
+  const start = await loadRunStart(context.deps.store, run);
+  const evidence = { start, baseline: start.baseline, record: instances, observation };
   const waiting = memberNames(diagnosis.members.filter(({ phase }) => phase === 'waiting'));
   const deferred = listRebooted(evidence).filter((member) => waiting.includes(member));
   const checked = [...new Set(memberNames(stops))].filter((member) => !deferred.includes(member));

@@ -3,7 +3,6 @@
  * permanently, or the timeout expires. Successful steps alone never count as a successful run.
  */
 import { listUnmetConditions } from '../../procedures/index.ts';
-import { listReadiness } from '../../domain/verification/instance-changes.ts';
 import { awaitsMove } from '../../domain/verification/placement.ts';
 import { OPERATION_WAIT_MS } from '../../domain/maintenance/running-operations.ts';
 import type { Run } from '../../domain/run/run.ts';
@@ -15,7 +14,7 @@ import { extendLease, hasLease, renewLease, VERIFY_LEASE_MS } from '../lease/run
 import { reprobeCluster, type RunSnapshot } from '../reprobe.ts';
 import { loadRunStart } from '../admission/start-record.ts';
 import { listRemainingSteps, runSteps } from './execute-step.ts';
-import { recordInterruptions } from './stored-interruptions.ts';
+import { updateInstanceRecord } from './stored-instance-record.ts';
 import {
   type RunOutcome,
   buildStepFailureOutcome,
@@ -46,7 +45,7 @@ export async function verifyRun(context: RunContext, run: Run): Promise<RunOutco
     if (current.abortRequestedBy !== null) return { kind: 'aborted', run: current };
     const probedAt = deps.clock.monotonicMs();
     const snapshot = await reprobeCluster(context);
-    await recordInterruptions(deps.store, current, snapshot.observation);
+    const instanceRecord = await updateInstanceRecord(deps.store, current, snapshot.observation);
     history = updateVerifyHistory(history, snapshot.observation, snapshot.diagnosis, plan.baseline.targets);
     if (history.allReadyAt !== null) times.allReady = Math.min(times.allReady, probedAt);
     // Steps that must wait for verification, such as restoring automatic healing, which is safe only once every member
@@ -57,7 +56,7 @@ export async function verifyRun(context: RunContext, run: Run): Promise<RunOutco
       plan,
       ...snapshot,
       history,
-      readiness: listReadiness(current),
+      instanceRecord,
       areSettingsRestored: due.length === 0,
     });
     const met = unmet.length === 0;

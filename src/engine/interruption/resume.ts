@@ -20,7 +20,7 @@ import { listUnrevertedChanges } from '../../domain/run/unreverted-changes.ts';
 import type { NewTimelineEntry } from '../../domain/timeline/timeline.ts';
 import { STEP_TYPES } from '../../lxd/steps.ts';
 import { admit } from '../admission/admit.ts';
-import { loadExpectedInstances } from '../execution/stored-interruptions.ts';
+import { updateInstanceRecord } from '../execution/stored-instance-record.ts';
 import { releaseMembers } from '../completion/clean-up.ts';
 import { endAsStale, explainDenial, shouldEndAsStale, getNextStepAfterDenial } from '../completion/finish-run.ts';
 import { summarizeFindings } from '../completion/remaining-findings.ts';
@@ -137,7 +137,7 @@ async function acceptFinalState(context: RunContext, run: Run, { by }: ResumeReq
   const explanation: readonly RunEvent[] = [
     { code: 'end-accepted', by },
     summarizeFindings(diagnosis.findings, getPackaging(diagnosis)),
-    ...compareInstances(run, observation, await loadExpectedInstances(context.deps.store, run)),
+    ...compareInstances(run, observation, await updateInstanceRecord(context.deps.store, run, observation)),
     ...listManualOverrides(STEP_TYPES, run),
     ...listUnrevertedChanges(run, { isEnding: true }),
     ...leftovers,

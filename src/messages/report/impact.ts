@@ -19,7 +19,7 @@ import {
 import { listUnplannedOutages } from '../../domain/incident/unplanned-outages.ts';
 import { isHostDown } from '../../domain/problems/sightings.ts';
 import { expectedDowntime } from '../../domain/run/downtime.ts';
-import { movesInstances } from '../../domain/incident/interruptions.ts';
+import { movesInstances } from '../../domain/run/instance-causes.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { MINUTE_MS, type DurationRange } from '../../domain/time/units.ts';
 import { capitalize, inflect, listTruncated } from '../../text/grammar.ts';
@@ -77,8 +77,8 @@ function listRunDowntime(subject: ReportSubject, run: Run, lanes: readonly Swiml
   return [...listMembers(subject, lanes), 'The downtime of the cluster API was not measured.'];
 }
 
-function formatUninterrupted({ interruptions }: ReportSubject, run: Run): string {
-  const isKnown = movesInstances(run.plan) ? interruptions !== undefined : run.plan.instancesStopped === 0;
+function formatUninterrupted({ instanceRecord }: ReportSubject, run: Run): string {
+  const isKnown = movesInstances(run.plan) ? instanceRecord !== undefined : run.plan.instancesStopped === 0;
   if (!isKnown) return 'The effect on instances was not recorded.';
   return run.state === 'succeeded'
     ? 'The run interrupted no instance.'

@@ -3,7 +3,7 @@ import { IMPACT_GROUPS } from '../../domain/cluster/impact.ts';
 import { toInstanceLabel } from '../../domain/cluster/instances.ts';
 import { groupBy } from '../../domain/common/group-by.ts';
 import type { ProblemKind } from '../../domain/diagnosis/problem-sources.ts';
-import { type InstanceDowntime, listDowntimes, type Span } from '../../domain/incident/instance-downtime.ts';
+import { type InstanceDowntime, listDowntimes } from '../../domain/incident/instance-downtime.ts';
 import type { ProblemRow } from '../../domain/incident/problem-rows.ts';
 import { measureRows } from '../../domain/incident/problem-series.ts';
 import type { ReportSubject } from '../../domain/incident/report-subject.ts';
@@ -73,7 +73,7 @@ function formatDowntime(downtime: InstanceDowntime, formatRange: (range: Duratio
 }
 
 function createRiskAssessor(subject: ReportSubject): (downtime: InstanceDowntime) => string {
-  const { record, run, runs } = subject;
+  const { record, run } = subject;
   const failed = new Set(
     listUnplannedOutages(subject).flatMap(({ member, state }) => (state === 'unreachable' ? member : [])),
   );
@@ -81,18 +81,15 @@ function createRiskAssessor(subject: ReportSubject): (downtime: InstanceDowntime
     (problem) => problem.host === 'restarted' || (isHostDown(problem) && problem.host === undefined),
   );
   const lost = new Set<string | null>(lostHosts.map(({ member }) => member));
-  const stepStarts = new Set(runs.flatMap(({ steps }) => steps.flatMap(({ startedAt }) => startedAt ?? [])));
-  // The stop of an instance that a run has shut down is dated by the run's step.
-  const isStoppedByRun = (spans: readonly Span[]): boolean =>
-    spans.length > 0 && spans.every(({ after }) => after !== null && stepStarts.has(after));
   return ({ condition, spans }) => {
     if (condition === 'duplicated') return 'Two copies can corrupt a shared disk';
     if (spans.some(({ member }) => failed.has(member))) return 'Unknown, because its host also had an unplanned outage';
-    if (run !== null || isStoppedByRun(spans)) return 'None observed';
+    const unplanned = spans.filter(({ isByStep }) => isByStep !== true);
+    if (run !== null || (spans.length > 0 && unplanned.length === 0)) return 'None observed';
     if (condition === 'unknown') return 'Unknown';
     if (condition === 'unmanaged') return 'None observed';
     // An older record does not say on which member an instance was.
-    const wasOnLostHost = spans.length === 0 ? lost.size > 0 : spans.some(({ member }) => lost.has(member));
+    const wasOnLostHost = spans.length === 0 ? lost.size > 0 : unplanned.some(({ member }) => lost.has(member));
     return wasOnLostHost
       ? 'Unsaved writes may have been lost with the host'
       : 'Unknown, because the stop was not observed';

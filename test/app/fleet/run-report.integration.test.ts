@@ -121,6 +121,55 @@ test("an incident during a rolling reboot does not count the run's planned reboo
   expect(readTable(report, '| Instances |').map(([names]) => names)).toEqual(['db1, web1']);
 });
 
+test('an incident during a paused run has every downtime, and blames the lost host only for its own instances', async () => {
+  const hosts = await startHosts(UPDATES.kernel, { reboot: { ...DEFAULT_REBOOT_SETTINGS, returnTimeoutS: 120 } });
+  const { team, site } = hosts;
+  site.member('m2').faults.failsToBoot = true;
+  await hosts.request('update-hosts prod');
+  await hosts.approve(4);
+  const update = await findNewestRun(team);
+  expect(update.state).toBe('paused');
+  injectFault(site, site.member('m3'), 'power loss');
+  await team.watch(3);
+  site.member('m2').faults.failsToBoot = false;
+  for (const name of ['m3', 'm2']) repairHost(site, site.member(name));
+  await team.watch(2);
+  const abort = () => team.store.requestAbort({ run: update.id, by: 'Ada', at: team.clock.nowMs(), entries: [] });
+  hosts.afterStep('evacuate', 'm3', () => void abort());
+  await hosts.resume();
+  expect(await hosts.readState()).toBe('aborted');
+  await team.type('Ada', 'restore prod m3');
+  await approve(team);
+  await team.watch(4);
+
+  // m3's instances were down for 3 minutes with their host, and for 10 more between the evacuation and the restore.
+  const report = await team.readReport((await team.listIncidents())[0]);
+  expect(readTable(report, '| Instances |').slice(0, 2)).toEqual([
+    ['db3, web3', 'Were down', 'about 13 min', 'Unsaved writes may have been lost with the host'],
+    ['db2, web2', 'Were down', 'about 9 min', 'None observed'],
+  ]);
+  expect(readImpact(await team.readReport(update))[0]).toBe('db2 and web2 were down for about 9 min.');
+});
+
+test("a run's report is right although the clock was set back during a step", async () => {
+  const team = await startTeam('prod');
+  const { clock } = team;
+  const { nowMs } = clock;
+  await team.type('Ada', 'reboot prod m2');
+  team.failpoints.arm('after-intent', ({ id }) => {
+    clock.nowMs = id.endsWith('await-online') ? () => nowMs() - 3_600_000 : nowMs;
+  });
+  await approve(team);
+  await team.watch(6);
+  const report = await readRunReport(team);
+  expect((await findNewestRun(team)).state).toBe('succeeded');
+  expect(report).not.toContain('Last seen');
+  expect(readImpact(report).slice(0, 2)).toEqual([
+    'db2 and web2 were down for less than a minute.',
+    'm2 was out of service for less than a minute.',
+  ]);
+});
+
 test('an upgrade has the versions, and claims no downtime that it has not measured', async () => {
   const team = await startTeam({ name: 'prod', builds: { pair: 'plain', from: 'lower' } });
   const site = team.sites.prod;

@@ -1,11 +1,12 @@
 /** Tells users' changes of instances from those that fail a run, and names them in its result. */
 import { describe, expect, test } from 'vitest';
-import { listReadiness, reportInstanceChanges } from '../../../src/domain/verification/instance-changes.ts';
+import { reportInstanceChanges } from '../../../src/domain/verification/instance-changes.ts';
 import { buildStartRecord } from '../../../src/domain/verification/index.ts';
-import { checkInstances, markStoppedInstances, traceInstances } from '../../../src/domain/verification/instances.ts';
+import { checkInstances, traceInstances } from '../../../src/domain/verification/instances.ts';
+import { advanceInstanceRecord } from '../../../src/domain/run/advance-instances.ts';
 import { formatInstanceChanges } from '../../../src/messages/runs/verification.ts';
 import { diagnose } from '../../../src/advice/triage.ts';
-import { buildFinalObservation } from '../../support/decisions/verification.ts';
+import { buildFinalObservation, recordProbes } from '../../support/decisions/verification.ts';
 import { NOW } from '../../support/observation/observation.ts';
 import { RELEASES } from '../../support/observation/releases.ts';
 
@@ -27,13 +28,17 @@ function observe({ m1 = [], m2 = [], records = {}, instanceErrors = [], daemonS 
   });
 }
 
-function buildEvidence(end, { values = { 'ready-at': `${READY_S}.00` }, before = {} } = {}) {
+/** `between` are the probes before the last one. */
+function buildEvidence(end, { values = { 'ready-at': `${READY_S}.00` }, before = {}, between = [] } = {}) {
   const first = observe({ m1: [WEB1], daemonS: 5, ...before });
+  const start = buildStartRecord(first, diagnose(first, RELEASES));
+  const run = { plan: { stages: [] }, steps: [{ member: 'm1', note: { code: 'answer', values } }] };
+  const observation = observe(end);
   return {
-    start: buildStartRecord(first, diagnose(first, RELEASES)),
+    start,
     baseline: { instances: ['m1', 'm2'].map((member) => ({ member, pids: member === 'm1' ? [WEB1.pid] : [] })) },
-    readiness: listReadiness({ steps: [{ member: 'm1', note: { code: 'answer', values } }] }),
-    observation: observe(end),
+    record: advanceInstanceRecord(recordProbes(start, ...between.map(observe)), run, start.pids, observation),
+    observation,
   };
 }
 
@@ -68,14 +73,22 @@ describe('a run goes on if its instance', () => {
   });
 });
 
-test('an instance that a user had stopped before, and that the daemon starts, was not shut down by the run', () => {
-  const instances = markStoppedInstances(buildEvidence({ records: { stopped: ['web1'] }, daemonS: 5 }));
-  const evidence = buildEvidence(restartedAt(1004));
-  expect(traceInstances({ ...evidence, start: { ...evidence.start, instances } })).toMatchObject([
-    { outcome: 'autostarted' },
-  ]);
-  expect(markStoppedInstances(buildEvidence({ m1: [WEB1] }))).toBeNull();
-  expect(markStoppedInstances(buildEvidence({ records: { stopped: ['web1'] }, bootId: 'second' }))).toBeNull();
+const STOPPED = { records: { stopped: ['web1'] }, daemonS: 5 };
+
+test.for([
+  ['a user had stopped', [STOPPED], 'autostarted'],
+  ['a user was just stopping at one probe, and had stopped at the next', [{ daemonS: 5 }, STOPPED], 'autostarted'],
+  ['a user had stopped and started again', [STOPPED, { ...restartedAt(900), daemonS: 5 }], 'shut-down'],
+  ['is recorded as stopped only since its host has rebooted', [{ ...STOPPED, bootId: 'second' }], 'shut-down'],
+])('the new daemon starts an instance that %s', ([, between, outcome]) => {
+  const end = { ...restartedAt(1004), bootId: between.at(-1).bootId };
+  expect(traceInstances(buildEvidence(end, { between }))).toMatchObject([{ outcome }]);
+});
+
+test('a stop is no longer a user’s once the log shows a crash', () => {
+  const instanceErrors = [{ name: 'web1', at: NOW, error: 'Instance stopped: reason=disconnect', isStart: false }];
+  const evidence = buildEvidence({ ...STOPPED, instanceErrors }, { between: [STOPPED] });
+  expect(traceInstances(evidence)).toMatchObject([{ outcome: 'died' }]);
 });
 
 describe('a run pauses if its instance', () => {

@@ -1,7 +1,7 @@
 /**
  * Runs `evacuate`, `restore` and `reboot` from the built console against simulated members.
  *
- * @covers src/domain/maintenance src/domain/run/instance-outcome.ts src/domain/incident/interruptions.ts
+ * @covers src/domain/maintenance src/domain/run/*instance* src/domain/incident/run-downtimes.ts
  * @covers src/procedures/evacuate src/procedures/reboot src/procedures/shared
  */
 import { appendFileSync } from 'node:fs';

@@ -5,6 +5,8 @@
 import type { Diagnosis } from '../../../src/domain/diagnosis/types.ts';
 import type { ClusterListEntry, ClusterObservation } from '../../../src/domain/observation/observation.ts';
 import type { Plan } from '../../../src/domain/plan/plan.ts';
+import { advanceInstanceRecord } from '../../../src/domain/run/advance-instances.ts';
+import type { RunInstanceRecord } from '../../../src/domain/run/instance-record.ts';
 import { diagnose } from '../../../src/advice/triage.ts';
 import { verifyFinalState, type UnmetCondition, type VerifyHistory } from '../../../src/domain/verification/index.ts';
 import { STEP_TYPES } from '../../../src/lxd/steps.ts';
@@ -56,6 +58,20 @@ export function buildStartOf({ baseline }: Pick<Plan, 'baseline'>): VerifyHistor
   return { ...buildHealthyHistory().start, instances };
 }
 
+/** Builds the record of a run without steps after these probes. */
+export function recordProbes(
+  start: VerifyHistory['start'],
+  ...observations: readonly ClusterObservation[]
+): RunInstanceRecord {
+  const run = { plan: { stages: [] }, steps: [] };
+  return observations.reduce((record, observation) => advanceInstanceRecord(record, run, start.pids, observation), {
+    probedAt: 0,
+    bootIds: start.bootIds ?? {},
+    running: start.instances ?? [],
+    changes: [],
+  });
+}
+
 export interface VerificationSpec {
   readonly plan?: Plan;
   readonly end?: ClusterObservation;
@@ -72,12 +88,14 @@ function findUnmetConditions({
   ...options
 }: VerificationSpec): readonly UnmetCondition[] {
   const plan = options.plan ?? requirePlan(planAndFormat(downgradedAll()));
+  const history = options.history ?? buildHealthyHistory({ start: buildStartOf(plan) });
   const input = {
     stepTypes: STEP_TYPES,
     plan,
     observation: end,
     diagnosis: { ...diagnose(end, RELEASES), ...diagnosed },
-    history: options.history ?? buildHealthyHistory({ start: buildStartOf(plan) }),
+    history,
+    instanceRecord: recordProbes(history.start, end),
   };
   return verifyFinalState(areSettingsRestored === undefined ? input : { ...input, areSettingsRestored }).unmet;
 }

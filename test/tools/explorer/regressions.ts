@@ -1091,6 +1091,19 @@ const ENTRIES: readonly Regression<Partial<Story> & Pick<Story, 'seed' | 'action
       actions: [{ kind: 'planned work', line: 'reboot prod --include-new-instances', approvalS: 0 }],
     },
   },
+  {
+    name: 'the result of a reboot names a new instance that a user has moved while the evacuation had stopped it',
+    reaches: ['work: reboot succeeds', 'work: reboot names an instance that a move has left stopped'],
+    story: {
+      seed: 1110166,
+      size: 5,
+      series: '5.0',
+      yieldsToOldLeader: true,
+      neverReturning: ['m1', 'm2', 'm3', 'm4', 'm5'],
+      users: { load: 'never idle', shutdownTimeoutMin: 0 },
+      actions: [{ kind: 'planned work', line: 'reboot prod --include-new-instances', approvalS: 120 }],
+    },
+  },
 ];
 
 export const REGRESSIONS: readonly Regression[] = ENTRIES.map((entry) => ({
