@@ -114,7 +114,7 @@ function listNamedStops(survey: Survey): readonly RecordedChange[] {
   const evacuations = survey.steps.filter(({ call }) => call.kind === 'evacuate');
   return evacuations.flatMap((step) =>
     listNamedInstances(step.record, 'stopped')
-      .filter((name) => survey.placement.locations.has(name))
+      .filter((name) => survey.getState(name) !== 'deleted')
       .map((name) => ({
         name,
         member: step.member,

@@ -104,7 +104,7 @@ export function listStillEvacuated(run: Run): readonly string[] {
 /** Returns the process names of the instances that a step's answer lists as `PROJECT/NAME`. A long list is cut off. */
 export function listNamedInstances({ note }: Pick<StepRecord, 'note'>, key: string): readonly string[] {
   const labels = note?.code === 'answer' ? note.values[key]?.split(',') : undefined;
-  return labels?.map((label) => label.replace('/', '_')) ?? [];
+  return labels?.filter((label) => !label.endsWith('...')).map((label) => label.replace('/', '_')) ?? [];
 }
 
 export function hasRebooted(member: string, { before, read }: Survey): boolean {
