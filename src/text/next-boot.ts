@@ -76,7 +76,7 @@ function listZfsRepairs(
 ): readonly [BootRepair, ...BootRepair[]] {
   const upgrade: BootRepair = { text: `Upgrade LXD to a release whose snap has tools for ZFS ${module}`, commands: [] };
   const removal: BootRepair = {
-    text: `To stay on the current kernel, remove the new one from ${member}, and note which packages apt removes with it`,
+    text: `To stay on the current kernel, remove the new one from ${member}. apt also removes the kernel's metapackage, so kernel updates stop until you install that again`,
     commands: [{ of: 'remove-kernel', kernel }],
   };
   const external: BootRepair = {

@@ -31,7 +31,10 @@ export const STORAGE_COMMAND_LINES: Lines = {
   'reconfigure-kernel': ({ kernel }) => `sudo dpkg-reconfigure ${quote(`linux-image-${kernel}`)}`,
   'configure-pending': () => 'sudo dpkg --configure -a',
   'reinstall-packages': ({ packages }) => `sudo apt-get install --reinstall -y ${packages.map(quote).join(' ')}`,
-  'remove-kernel': ({ kernel }) => `sudo apt-get remove ${quote(`linux-image-${kernel}`)}`,
+  // The pattern names every installed package of that version. If Ubuntu's modules stayed, apt would install the unsigned
+  // kernel for them.
+  'remove-kernel': ({ kernel }) =>
+    `sudo apt-get remove ${quote(`~i~n^linux-.*-${kernel.replaceAll(/[.+]/g, String.raw`\$&`)}$`)}`,
 };
 
 function formatOnHost(command: StorageToolCommand): string {
