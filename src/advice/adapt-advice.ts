@@ -15,6 +15,8 @@ import type { PlannerContext, StrategyInput } from '../procedures/shared/planner
 import { findRequestAccessProblems } from '../procedures/request-access.ts';
 import { buildAdviceContext, applyAcceptances } from './triage.ts';
 import { getStepCommand } from './shared/step-drafts.ts';
+import type { Finding } from '../domain/finding/finding.ts';
+import { listLeftEvacuated } from './shared/membership-steps.ts';
 
 interface Snapshot extends Pick<StrategyInput, 'observation' | 'releases'> {
   readonly cluster: ClusterAccess;
@@ -41,7 +43,14 @@ export function buildReportedTriage(snapshot: Snapshot, run: ActiveRun | null): 
     { ...snapshot, diagnosis: { ...diagnosis, remediation: shown.remediation } },
     run,
   );
-  return { ...shown, remediation };
+  const repeated = run?.isPaused === true ? shown.findings.filter((finding) => isSaidByRun(finding, shown)) : [];
+  return { ...shown, findings: shown.findings.filter((finding) => !repeated.includes(finding)), remediation };
+}
+
+/** The finding about a paused run already says that these members are evacuated. One that is offline is news. */
+function isSaidByRun({ kind, members, severity }: Finding, { findings }: Triage): boolean {
+  if (kind !== 'member-evacuated' || severity !== 'info') return false;
+  return members.every((member) => listLeftEvacuated(findings).includes(member));
 }
 
 /** A choice whose run cannot be planned keeps only its shell commands. */

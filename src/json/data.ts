@@ -91,6 +91,10 @@ const updateCount = z
   .strictObject({ total: count.describe('Includes the security updates.'), security: count })
   .meta({ id: 'UpdateCount' });
 
+const unusedKernel = z
+  .strictObject({ running: text, installed: text })
+  .meta({ id: 'UnusedKernel', description: 'The last boot has passed over a newer kernel than the running one.' });
+
 const hostStatus = z.strictObject({
   member: text,
   updates: z
@@ -103,6 +107,7 @@ const hostStatus = z.strictObject({
   needsReboot: z.boolean().nullable().describe('Whether a reboot is due.'),
   rebootDueSince: timestamp.nullable(),
   outdatedServices: names.describe('The services that run a replaced library or program.'),
+  unusedKernel: unusedKernel.nullable(),
 });
 
 const status = z.strictObject({
@@ -327,6 +332,11 @@ const hostResult = z.strictObject({
     .strictObject({ ...nameListFields, security: count })
     .nullable()
     .describe('The updates that are pending after the run. Null if they were not counted.'),
+  reverted: z
+    .strictObject({ kernel: text.nullable(), packages: names })
+    .nullable()
+    .describe('The new kernel that the host was taken off, and the packages that were downgraded or removed since.'),
+  unusedKernel: unusedKernel.nullable().describe('Null until the run has been verified.'),
 });
 
 const plan = z.strictObject({

@@ -85,6 +85,8 @@ export const META_KEYS = {
   runInstances: (run: RunId) => `run-instances:${run}`,
   /** The network state of a member's instances before the run changed it. */
   instanceReadings: (run: RunId, member: string) => `instance-readings:${run}:${member}`,
+  /** The kernels of the run's hosts before and after their reboots. */
+  runBoots: (run: RunId) => `run-boots:${run}`,
   /** When the run's backups were pruned (ms). */
   backupsPruned: (run: RunId) => `backups-pruned:${run}`,
 } as const;

@@ -9,12 +9,13 @@ import type { ClusterConfig, Member } from '../domain/observation/cluster-config
 import type { MaintenanceObservation, Reading } from '../domain/observation/maintenance-facts.ts';
 import type { MemberCall } from '../domain/plan/member-call.ts';
 import { buildCall, extendCall } from '../lxd/call.ts';
-import { parseMaintenanceFacts } from '../lxd/parse/maintenance.ts';
+import { parseInstalledPackages, parseMaintenanceFacts } from '../lxd/parse/maintenance.ts';
 import type { ProbeParts } from '../lxd/parse/part.ts';
 import { parseRemovalFacts } from '../lxd/parse/removal.ts';
 import { parseVolumeSizes } from '../lxd/parse/volume-sizes.ts';
 import { MAINTENANCE_READ_ERRORS } from '../text/stop-gate.ts';
 import { readFrame, type ReaderDeps } from './read-frame.ts';
+import type { InstalledPackages } from '../domain/observation/host-updates.ts';
 
 interface Probed {
   readonly observation: ClusterObservation;
@@ -31,6 +32,8 @@ export interface MaintenanceReader {
     request?: ProcedureRequest,
     probe?: Probed | Promise<Probed>,
   ): Promise<MaintenanceObservation>;
+  /** Never rejects because of the member. */
+  readPackages(cluster: ClusterConfig, member: MemberName): Promise<Reading<InstalledPackages>>;
 }
 
 /** Enough for connecting and two Ceph commands of 15 s each, and for the 20,000 records that a removal may list. */
@@ -50,6 +53,12 @@ export function createMaintenanceReader(deps: ReaderDeps): MaintenanceReader {
           return addVolumeSizes(deps, cluster, answer, pools);
         }),
       );
+    },
+    async readPackages(cluster, name) {
+      const member = cluster.members.find((each) => each.name === name);
+      if (member === undefined) throw new Error(`${name} is not a member of ${cluster.name}`);
+      const parts = await readParts(deps, cluster, member, buildCall('installed-packages'));
+      return parts.ok ? parseInstalledPackages(parts.value) : parts;
     },
   };
 }

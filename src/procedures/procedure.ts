@@ -180,7 +180,7 @@ export interface ProcedureMessages<N extends RunType> {
   /** States for the timeline what the verification has confirmed. By default, that is how many members are ready. */
   readonly verified?: (operation: PlannedProcedure<N>, pkg: Packaging) => string;
   /** What the user needs to know or do after a verified run, which may depend on what the steps reported. Each line is a paragraph. */
-  readonly result?: (operation: PlannedProcedure<N>, steps: readonly StepRecord[], pkg: Packaging) => string;
+  readonly result?: (operation: PlannedProcedure<N>, run: Run, pkg: Packaging) => string;
   /** One sentence on the instances that a successful run has deleted or moved for good, or null if there are none. */
   readonly instanceFate?: (operation: PlannedProcedure<N>) => string | null;
   /** The Lockstep commands that must follow a verified run. */

@@ -32,10 +32,24 @@ export const STORAGE_COMMAND_LINES: Lines = {
   'configure-pending': () => 'sudo dpkg --configure -a',
   'reinstall-packages': ({ packages }) => `sudo apt-get install --reinstall -y ${packages.map(quote).join(' ')}`,
   // The pattern names every installed package of that version. If Ubuntu's modules stayed, apt would install the unsigned
-  // kernel for them.
-  'remove-kernel': ({ kernel }) =>
-    `sudo apt-get remove ${quote(`~i~n^linux-.*-${kernel.replaceAll(/[.+]/g, String.raw`\$&`)}$`)}`,
+  // kernel for them. The script of a running kernel would ask whether to abort, with yes as the default.
+  'remove-kernel': ({ kernel, mayBeRunning }) =>
+    `sudo ${mayBeRunning ? 'env DEBIAN_FRONTEND=noninteractive ' : ''}apt-get remove ${quote(`~i~n^linux-.*-${kernel.replaceAll(/[.+]/g, String.raw`\$&`)}$`)}`,
+  'require-kernel': ({ kernel }) => `ls /boot/vmlinu?-${quote(kernel)}`,
+  'downgrade-packages': formatDowngrade,
+  'hold-packages': ({ packages }) => `sudo apt-mark hold ${packages.map(quote).join(' ')}`,
+  'reboot-host': () => 'sudo systemctl reboot',
 };
+
+/** The update of the lists fails if any source does, even an unrelated one, so its result is ignored. */
+function formatDowngrade({ versions, added = [] }: StorageCommand & { readonly of: 'downgrade-packages' }): string {
+  const requests = [
+    ...versions.map(({ name, version }) => `${quote(name)}=${quote(version)}`),
+    ...added.map((name) => quote(`${name}-`)),
+  ];
+  const options = added.length === 0 ? '-y --allow-downgrades --no-remove ' : '';
+  return `sudo sh -c 'apt-get update || true' && sudo apt-get install ${options}${requests.join(' ')}`;
+}
 
 function formatOnHost(command: StorageToolCommand): string {
   return `sudo ${formatTool(command)}`;

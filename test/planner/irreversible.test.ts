@@ -25,7 +25,7 @@ const REVERSIBLE = `
   stop-serving switch-channel tidy-upgrade unblock-store unset-noout update-members update-program use-host-zfs write-patch
   adopt-disk show-disk record-running restart-instance start-lxcfs unset-ceph-flag
   build-modules clear-zpool detach-volume remove-kernel scrub-zpool show-volume-group show-zpool with-daemon-tools
-  configure-pending reconfigure-kernel reinstall-packages
+  configure-pending reconfigure-kernel reinstall-packages require-kernel downgrade-packages hold-packages reboot-host
 `;
 
 test('every step and printed command is either reversible or in the table', () => {

@@ -10,7 +10,7 @@ import { flushEventLoop } from '../engine/model/gates.ts';
 import { callMember } from './model-steps.ts';
 import { addStagedPart, createStagingPorts } from './model-staging.ts';
 import { withRunHistory } from '../../src/app/status/run-history.ts';
-import { readMaintenanceFacts, readRaftLog, readRemovalFacts } from './model-readers.ts';
+import { readInstalledPackages, readMaintenanceFacts, readRaftLog, readRemovalFacts } from './model-readers.ts';
 import { createFailpoints } from '../../src/engine/failpoints.ts';
 import { processPendingApprovals } from '../../src/app/run/pending-approvals.ts';
 import { cleanUpStagedFiles } from '../../src/app/staged-snaps/cleanup.ts';
@@ -143,6 +143,7 @@ function createMemberPorts(sites, { clock, sleep, advanceTo }) {
             : { member, facts: ok(readMaintenanceFacts(world, find(member))) },
         );
       },
+      readPackages: async ({ name }, member) => ok(readInstalledPackages(sites[name].member(member))),
     },
     raftLogs: {
       read: async ({ name }, members) =>

@@ -101,6 +101,10 @@ export function readMaintenanceFacts(world: World, member: SimulatedMember): Mai
   };
 }
 
+export function readInstalledPackages(member: SimulatedMember): ReadonlyMap<string, string> {
+  return new Map(Object.entries(getPackages(member).installed).map(([name, { version }]) => [name, version]));
+}
+
 export function getInstanceId(name: string): number {
   const [, prefix, number] = /^(\D+)(\d+)$/.exec(name);
   return Number(number) + ({ db: 0, web: 10 }[prefix] ?? 100);

@@ -7,7 +7,7 @@ import { runOn } from '../../procedures/shared/manual-commands.ts';
 import { inflect, listTruncated, quoteOutput } from '../../text/grammar.ts';
 import { formatDuration } from '../../text/time.ts';
 import type { AdviceTable, FindingText } from '../shared/advice-table.ts';
-import { draftRestore } from '../shared/membership-steps.ts';
+import { draftRestore, listLeftEvacuated } from '../shared/membership-steps.ts';
 import { formatStoppedUntilRestore } from '../shared/phrases.ts';
 import { draftHealingOff } from '../shared/restarts.ts';
 
@@ -29,7 +29,9 @@ export const EVACUATION_ADVICE: AdviceTable<keyof EvacuationParams> = {
       };
     },
     steps: ({ members: all, says: { ongoing } }, { input }) => {
-      const members = all.filter((member) => ongoing?.members.includes(member) !== true);
+      const free = all.filter((member) => !listLeftEvacuated(input.diagnosis.findings).includes(member));
+      if (free.length === 0) return [];
+      const members = free.filter((member) => ongoing?.members.includes(member) !== true);
       if (members.length === 0) {
         const text = `Wait until the evacuation of ${listTruncated(all)} has finished`;
         return draftWait(all, text, { afterMs: MAX_OPERATION_MS });

@@ -10,10 +10,18 @@ import { runOn } from '../../procedures/shared/manual-commands.ts';
 import { inPhase, type PlannerContext } from '../../procedures/shared/planner-context.ts';
 import { FENCE_GRACE_S } from '../../text/dead-host-commands.ts';
 import { joinSentences, listTruncated } from '../../text/grammar.ts';
+import type { Finding } from '../../domain/finding/finding.ts';
 
 export function draftRestore(members: readonly MemberName[], text: string): StepDraft {
   const commands = members.flatMap((member) => runOn([member], { of: 'restore', member }));
   return draftFix('restore-member', members, text, commands);
+}
+
+/** Lists the members that a paused run has evacuated, and restores when it is resumed. */
+export function listLeftEvacuated(findings: readonly Finding[]): readonly MemberName[] {
+  return findings.flatMap(({ kind, members, says }) =>
+    kind === 'work-undone' && says.of === 'evacuation' && says.isPaused ? members : [],
+  );
 }
 
 export const CHECK_HOST = 'Check that clusters.yaml points to the right host';

@@ -27,6 +27,7 @@ import { confirmDecision, ensureConsoleCard } from '../routing/card-link.ts';
 import { cleanUpStagedFiles } from '../staged-snaps/cleanup.ts';
 import { recordRefusal } from './refuse-decision.ts';
 import { resumeRun } from './resume.ts';
+import { listHostReports } from '../../domain/run/reverted-updates.ts';
 
 /** States in which no step is executing, so the run can be aborted immediately. */
 const IDLE_STATES = ['awaiting-approval', 'approved', 'paused'] as const;
@@ -68,6 +69,7 @@ async function abortIdleRun(ctx: CommandContext, run: Run, by: string): Promise<
     at: ctx.deps.clock.nowMs(),
     explanation: [
       { code: 'aborted', by, when: 'at-rest' },
+      ...listHostReports(run),
       ...instances,
       ...listUnrevertedChanges(run, { isEnding: true }),
     ],

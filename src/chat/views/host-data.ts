@@ -2,9 +2,10 @@
 import type { MemberName } from '../../domain/common/ids.ts';
 import type { Plan } from '../../domain/plan/plan.ts';
 import { type RebootForecast, toRebootForecast } from '../../domain/plan/planned-instances.ts';
-import { readHostResult } from '../../domain/run/host-results.ts';
+import { listUnusedKernels, readHostResult } from '../../domain/run/host-results.ts';
 import type { Run } from '../../domain/run/run.ts';
 import type { PlanData, RunData } from '../../json/data.ts';
+import { findReversion } from '../../domain/run/reverted-updates.ts';
 
 interface PlannedHost {
   readonly member: MemberName;
@@ -21,10 +22,14 @@ export function plannedHostsData(plan: Plan): Pick<PlanData, 'hosts'> {
   return hosts === undefined ? {} : { hosts };
 }
 
-export function hostResultsData({ plan, steps }: Run): Pick<RunData, 'hosts'> {
-  const hosts = describeHosts(plan)?.map((host) => {
-    const { reboot, installation, pending } = readHostResult(steps, host.member);
-    return { ...host, result: { reboot, installation, pending } };
+export function hostResultsData(run: Run): Pick<RunData, 'hosts'> {
+  const hosts = describeHosts(run.plan)?.map((host) => {
+    const { reboot, installation, pending } = readHostResult(run.steps, host.member);
+    const reversion = findReversion(run, host.member);
+    const reverted = reversion === undefined ? null : { kernel: reversion.kernel, packages: reversion.packages };
+    const unused = listUnusedKernels(run).find(({ member }) => member === host.member);
+    const unusedKernel = unused === undefined ? null : { running: unused.running, installed: unused.installed };
+    return { ...host, result: { reboot, installation, pending, reverted, unusedKernel } };
   });
   return hosts === undefined ? {} : { hosts };
 }

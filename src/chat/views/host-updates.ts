@@ -31,5 +31,6 @@ export function hostUpdatesData(host: HostUpdates): StatusData['hosts'][number] 
     needsReboot: host.isRebootDue,
     rebootDueSince: rebootDueSince === null ? null : isoTime(rebootDueSince),
     outdatedServices: host.outdatedServices,
+    unusedKernel: host.unusedKernel,
   };
 }

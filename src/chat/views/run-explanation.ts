@@ -12,12 +12,16 @@ import { splitSentences } from '../../text/grammar.ts';
 import { takeFitting } from '../budget.ts';
 import { richTextParts, text } from '../build.ts';
 import type { Block } from '../message.ts';
+import { findLeadingSuspicion } from '../../messages/cards/run-now.ts';
 
 /** What a run has changed or left behind. No card cuts it, because no button does what is left to do. */
 const LEFTOVERS: ReadonlySet<RunEvent['code']> = new Set([
   'instances',
   'instances-moved',
   'left-changed',
+  'update-reverted',
+  'update-suspected',
+  'kernel-unused',
   'copies-left',
   'quorum-unfinished',
   'host-not-back',
@@ -64,12 +68,17 @@ function isShownElsewhere({ state }: Run, { code }: RunEvent): boolean {
   return code === 'reason' || (state === 'failed' && code === 'nothing-changed');
 }
 
-/** The Now line says how to plan again, the table of hosts which were rebooted, and Details when the lock expires. */
+/**
+ * The Now line says how to plan again, the table of hosts which were rebooted, and Details when the lock expires. A card
+ * that leads with the way back has already said what its host has.
+ */
 function belongsOnCard(run: Run, event: RunEvent): boolean {
   if (event.code === 'draft-again' || event.code === 'others-kept-out') return false;
+  const suspicion = findLeadingSuspicion(run);
+  if (event === suspicion || (event.code === 'update-reverted' && event.member === suspicion?.member)) return false;
   if (event.code !== 'left-changed' || event.change !== 'rebooted') return true;
   const finished = listHostProgress(run).filter(({ state }) => state === 'done');
-  return !event.members.every((name) => finished.some(({ member }) => member === name));
+  return !event.members.every((name) => name === suspicion?.member || finished.some(({ member }) => member === name));
 }
 
 /** `covered` are the events whose cause is in the heading. The table of a rolling reboot already shows their step. */

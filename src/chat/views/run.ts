@@ -11,7 +11,7 @@ import { listPlannedInstances } from '../../domain/plan/planned-instances.ts';
 import { formatApproveCommand } from '../../messages/cards/plan.ts';
 import { canRetry, findApprovalRequest } from '../../domain/run/admission.ts';
 import { hasLackingInstance, listComparedHosts } from '../../domain/run/host-comparisons.ts';
-import { listHostProgress } from '../../domain/run/host-progress.ts';
+import { type HostProgress, listHostProgress } from '../../domain/run/host-progress.ts';
 import { findInstanceOutcome, readAchievedProcedure } from '../../domain/run/instance-outcome.ts';
 import {
   findStartBlock,
@@ -20,6 +20,7 @@ import {
   isReplanRefused,
   type Run,
   type RunState,
+  type StepState,
 } from '../../domain/run/run.ts';
 import {
   isDaemonBack,
@@ -51,7 +52,7 @@ import { isoTime, clockTime, formatDuration, formatElapsed } from '../../text/ti
 import { listTruncated, quoteOutput, splitSentences } from '../../text/grammar.ts';
 import { formatHostProgress, HOST_PROGRESS_COLUMNS } from '../../procedures/shared/host-messages.ts';
 import { formatStageTitle } from '../../messages/plans/stages.ts';
-import { formatRunNow } from '../../messages/cards/run-now.ts';
+import { findLeadingSuspicion, formatRunNow } from '../../messages/cards/run-now.ts';
 import { formatStepNote } from '../../messages/runs/step.ts';
 import {
   code,
@@ -76,6 +77,9 @@ import { formatExcludedFollowUp } from '../../procedures/shared/effect-messages.
 import { getMessages } from '../../procedures/index.ts';
 import { getPackaging } from '../../domain/observation/packaging.ts';
 import { toSingleLine } from '../../domain/common/truncate.ts';
+import { cardWayBackBlocks, fullWayBackBlocks } from './way-back.ts';
+import { formatSuspicion } from '../../messages/runs/updated-hosts.ts';
+import type { RunEvent } from '../../domain/timeline/event-payloads.ts';
 
 export function runData(run: Run): RunData {
   const found = findInstanceOutcome(run);
@@ -144,7 +148,8 @@ export function runMessage({ run, plan = null, now, actions }: RunView): Message
 
 /** Builds what has happened in a run, and its Now line. The run card and the incident card both use these blocks. */
 export function progressBlocks(run: Run, now: number, lines: number = MAX_EXPLANATION_LINES): readonly Block[] {
-  return [
+  const advice = [...nowBlocks(run), ...cardWayBackBlocks(run)];
+  const facts = [
     ...progressBarBlocks(run, now),
     ...hostProgressBlocks(run),
     ...scheduleBlocks(run),
@@ -154,8 +159,9 @@ export function progressBlocks(run: Run, now: number, lines: number = MAX_EXPLAN
     ...excludedMemberBlocks(run, run.state === 'paused' ? 'short' : 'full'),
     ...abortBlocks(run),
     ...outcomeBlocks(run, now),
-    ...nowBlocks(run),
   ];
+  const suspicion = findLeadingSuspicion(run);
+  return suspicion === undefined ? [...facts, ...advice] : [text(formatSuspicion(suspicion)), ...advice, ...facts];
 }
 
 /** Maximum lines of a run's explanation on its card. */
@@ -175,11 +181,16 @@ function hostProgressBlocks(run: Run): readonly Block[] {
   const rows = cells
     .filter((cell) => cells.find(({ text: other }) => other === cell.text) === cell)
     .map((first) => [
-      STEP_LABELS[first.step !== null && run.state === 'running' ? 'started' : first.state].slice(0, 1),
+      STEP_LABELS[getHostState(first, run)].slice(0, 1),
       listTruncated(cells.filter((cell) => cell.text === first.text).map(({ member }) => member)),
       first.text,
     ]);
   return rows.length === 0 ? [] : [table(HOST_PROGRESS_COLUMNS, rows)];
+}
+
+function getHostState({ step, state, isReverted }: HostProgress, run: Run): StepState {
+  if (isReverted) return 'failed';
+  return step !== null && run.state === 'running' ? 'started' : state;
 }
 
 function scheduleBlocks(run: Run): readonly Block[] {
@@ -211,7 +222,7 @@ function outcomeBlocks(run: Run, now: number): readonly Block[] {
     (run.plan.instancesStopped === 0 || hasRebootedNothing(run)) &&
     run.strategy !== 'remove' &&
     run.strategy !== 'restore' &&
-    (run.explanation ?? []).every((event) => event.code === 'not-in-step');
+    (run.explanation ?? []).every(leavesWorkOpen);
   const parts = [
     formatRecordedCountChange(run),
     run.approvals.length === 0 ? null : `${formatRunDecision(run, '')}.`,
@@ -222,6 +233,10 @@ function outcomeBlocks(run: Run, now: number): readonly Block[] {
   // After a rollback the card names two runs, so it says which one the summary is about.
   const label = run.state === 'rolled-back' ? RUN_CARD.originalRun() : '';
   return parts.length === 0 ? [] : [text(`${label}${parts.join(' ')}`)];
+}
+
+function leavesWorkOpen({ code: event }: RunEvent): boolean {
+  return event === 'not-in-step' || event === 'kernel-unused';
 }
 
 function hasRebootedNothing(run: Run): boolean {
@@ -268,6 +283,7 @@ export function runDetailMessage(run: Run, now: number, prunedAt: number | null 
     heading(title),
     text(RUN_CARD.strategy(run.strategy, formatStrategySummary(run.strategy))),
     ...fullExplanationBlocks(run),
+    ...fullWayBackBlocks(run),
     ...excludedMemberBlocks(run, 'full'),
     ...followUpBlocks(run),
     ...resultBlocks(run),
@@ -367,7 +383,7 @@ export function getRunTone(run: Run): Tone {
   const tone = getStateTone(run.state);
   if (tone === 'good' && findInstanceOutcome(run)?.differing[0] !== undefined) return 'warning';
   if (tone === 'good' && hasLackingInstance(run)) return 'warning';
-  if (tone === 'good' && run.explanation?.some((event) => event.code === 'not-in-step') === true) return 'warning';
+  if (tone === 'good' && run.explanation?.some(leavesWorkOpen) === true) return 'warning';
   if (!requiresBreakGlass(run.plan)) return tone;
   return tone === 'good' ? 'warning' : tone === 'info' ? 'danger' : tone;
 }
@@ -387,7 +403,7 @@ function followUpBlocks(run: Run): readonly Block[] {
 function resultBlocks(run: Run): readonly Block[] {
   if (run.state !== 'succeeded' && run.state !== 'accepted') return [];
   const procedure = readAchievedProcedure(run);
-  const result = getMessages(procedure).result?.(procedure, run.steps, getPackaging(run.plan));
+  const result = getMessages(procedure).result?.(procedure, run, getPackaging(run.plan));
   return (result ?? '').split('\n').flatMap((line) => (line === '' ? [] : [text(line)]));
 }
 

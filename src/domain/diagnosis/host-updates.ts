@@ -9,6 +9,8 @@ import type { HostUpdatesReading, PendingPackage, SecurityLists, UpdateScope } f
 import type { ClusterObservation, MemberObservation } from '../observation/observation.ts';
 import { DAY_MS } from '../time/units.ts';
 import { areServicesRead, findReading, listOutdatedServices } from '../cluster/update-readings.ts';
+import type { UnusedKernel } from '../observation/boot-facts.ts';
+import { findUnusedKernel } from './facts/kernels.ts';
 
 export const UNKNOWN_UPDATES_REASONS = [
   'unreachable',
@@ -44,6 +46,7 @@ export interface HostUpdates {
   readonly isRebootDue: boolean | null;
   readonly rebootDueSince: number | null;
   readonly outdatedServices: readonly string[];
+  readonly unusedKernel: UnusedKernel | null;
 }
 
 /** Debian's security lists expire after this time. Ubuntu's have no expiry. */
@@ -62,6 +65,7 @@ export function listHostUpdates(cluster: ClusterObservation): readonly HostUpdat
       isRebootDue: isRebootDue === false && !areServicesRead(cluster, host) ? null : isRebootDue,
       rebootDueSince: isRebootDue === true ? findRebootDueSince(cluster, host) : null,
       outdatedServices,
+      unusedKernel: findUnusedKernel(host),
     };
   });
 }

@@ -18,6 +18,12 @@ export interface Kernels {
   readonly isBootedWithInitrd?: true;
 }
 
+/** A host runs an older kernel than its newest one. */
+export interface UnusedKernel {
+  readonly running: string;
+  readonly installed: string;
+}
+
 export interface SnapZfsTools {
   /** The ZFS module versions for which the installed snap ships tools, such as `2.2`. */
   readonly tools: readonly string[];

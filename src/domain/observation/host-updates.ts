@@ -46,3 +46,6 @@ export interface HostUpdatesReading {
 
 /** By member name. */
 export type HostUpdatesReadings = Readonly<Record<string, HostUpdatesReading>>;
+
+/** The version of each installed package, by its name. Untrusted member output. */
+export type InstalledPackages = ReadonlyMap<string, string>;

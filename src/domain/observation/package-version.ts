@@ -42,3 +42,29 @@ export function matchesPackageVersion(version: string, requested: string): boole
   const bare = version.replace(/^\d+:/, '');
   return version === requested || (bare.startsWith(requested) && !/^\d/.test(bare.slice(requested.length)));
 }
+
+/** Orders two versions as dpkg does: by the epoch, the upstream version and the revision. */
+export function comparePackageVersions(a: string, b: string): number {
+  const split = (version: string): readonly string[] => /^(?:(\d+):)?(.*?)(?:-([^-]*))?$/.exec(version) ?? [];
+  const [left, right] = [split(a), split(b)];
+  const orders = [1, 2, 3].map((part) => compareVersionParts(left[part] ?? '', right[part] ?? ''));
+  return orders.find((order) => order !== 0) ?? 0;
+}
+
+function compareVersionParts(a: string, b: string): number {
+  if (a === '' && b === '') return 0;
+  const [, leftText = '', leftNumber = '', leftRest = ''] = /^(\D*)(\d*)(.*)$/.exec(a) ?? [];
+  const [, rightText = '', rightNumber = '', rightRest = ''] = /^(\D*)(\d*)(.*)$/.exec(b) ?? [];
+  for (let index = 0; index < Math.max(leftText.length, rightText.length); index += 1) {
+    const order = rankCharacter(leftText[index]) - rankCharacter(rightText[index]);
+    if (order !== 0) return order;
+  }
+  return Number(BigInt(leftNumber) - BigInt(rightNumber)) || compareVersionParts(leftRest, rightRest);
+}
+
+/** A tilde sorts before the end of the text, and letters before all other characters. */
+function rankCharacter(character: string | undefined): number {
+  if (character === undefined) return 0;
+  if (character === '~') return -1;
+  return character.charCodeAt(0) + (/[A-Za-z]/.test(character) ? 0 : 256);
+}

@@ -49,8 +49,18 @@ export type StorageCommand =
   /** `name` is the container's name in the process table. */
   | { readonly of: 'detach-volume'; readonly pool: string; readonly name: string }
   | { readonly of: 'force-restart-instance'; readonly name: string }
-  /** `remove-kernel` asks for a confirmation. */
-  | { readonly of: 'build-modules' | 'reconfigure-kernel' | 'remove-kernel'; readonly kernel: string }
+  /** `require-kernel` fails unless that kernel is installed. */
+  | { readonly of: 'build-modules' | 'reconfigure-kernel' | 'require-kernel'; readonly kernel: string }
+  /** It asks for a confirmation. */
+  | { readonly of: 'remove-kernel'; readonly kernel: string; readonly mayBeRunning?: true }
+  /** It also removes the `added` packages, and then asks for a confirmation. */
+  | {
+      readonly of: 'downgrade-packages';
+      readonly versions: readonly { readonly name: string; readonly version: string }[];
+      readonly added?: readonly string[];
+    }
+  | { readonly of: 'hold-packages'; readonly packages: readonly string[] }
+  | { readonly of: 'reboot-host' }
   /** These two are not for the daemon's own packages. */
   | { readonly of: 'configure-pending' }
   | { readonly of: 'reinstall-packages'; readonly packages: readonly string[] };

@@ -5,6 +5,7 @@ import type { InstanceFate } from '../maintenance/stop-results.ts';
 import type { StepKind } from '../plan/step-kinds.ts';
 import type { RunEvent } from '../timeline/event-payloads.ts';
 import type { PlacedInstance } from '../timeline/run-details.ts';
+import { findReversion } from './reverted-updates.ts';
 import type { Run, StepState } from './run.ts';
 import {
   getWorstStepState,
@@ -24,6 +25,8 @@ export interface HostProgress {
   readonly state: StepState;
   readonly isUpdated: boolean;
   readonly isRebooted: boolean;
+  /** The host has since lost some of its packages, or its new kernel. */
+  readonly isReverted: boolean;
 }
 
 const CLUSTER_STEPS: ReadonlySet<StepKind> = new Set([
@@ -44,7 +47,8 @@ export function listHostProgress(run: Run): readonly HostProgress[] {
     const own = steps.filter((step) => getSubject(step) === member);
     const isDone = (kind: StepKind): boolean =>
       own.some(({ call, record }) => call.kind === kind && record.state === 'done');
-    const host = { member, isUpdated: isDone('install-updates'), isRebooted: isDone('reboot') };
+    const isReverted = findReversion(run, member) !== undefined;
+    const host = { member, isUpdated: isDone('install-updates'), isRebooted: isDone('reboot'), isReverted };
     const open = own.filter(({ record }) => record.state !== 'done');
     if (open.length === 0) return { ...host, step: null, state: 'done' };
     if (current === undefined || !open.includes(current)) return { ...host, step: null, state: 'pending' };
@@ -54,7 +58,8 @@ export function listHostProgress(run: Run): readonly HostProgress[] {
   });
 }
 
-function getSubject({ call, member }: RunStep): MemberName | null {
+/** Returns the host whose turn the step belongs to, or null if it is for the whole cluster. */
+export function getSubject({ call, member }: RunStep): MemberName | null {
   if (CLUSTER_STEPS.has(call.kind)) return null;
   return call.kind === 'await-peer' ? call.peer : member;
 }
@@ -63,6 +68,7 @@ function getSubject({ call, member }: RunStep): MemberName | null {
 export function listHostChanges(run: Run, { isEnding }: { readonly isEnding: boolean }): readonly RunEvent[] {
   const sent = listRunSteps(run).filter(({ record }) => mayHaveTakenEffect(record));
   const installs = sent.filter(({ call }) => call.kind === 'install-updates');
+  const intact = installs.filter(({ member }) => findReversion(run, member) === undefined);
   const evacuated = listAffectedMembers(run, 'evacuate');
   const prepared = sent.filter(
     ({ call, member }) => call.kind === 'site-check' && call.name === 'before-stop' && !evacuated.includes(member),
@@ -70,7 +76,7 @@ export function listHostChanges(run: Run, { isEnding }: { readonly isEnding: boo
   const changes = [
     ['updates-unfinished', installs.filter(({ record }) => record.state !== 'done')],
     // Until the run ends, the table of hosts shows these.
-    ['updated', isEnding ? installs.filter(({ record }) => record.state === 'done') : []],
+    ['updated', isEnding ? intact.filter(({ record }) => record.state === 'done') : []],
     ['site-check', isEnding ? prepared : []],
   ] as const;
   return changes

@@ -1,8 +1,9 @@
 /** What the steps of `update-hosts` and `reboot` have reported about each host. */
 import type { MemberName } from '../common/ids.ts';
 import type { StepKind } from '../plan/step-kinds.ts';
+import type { RunEvent } from '../timeline/event-payloads.ts';
 import type { SkipReason } from '../timeline/run-details.ts';
-import type { StepRecord } from './run.ts';
+import type { Run, StepRecord } from './run.ts';
 import { getStepKind } from './steps.ts';
 
 /** A step's result has room for only some of the names. They are untrusted member output. */
@@ -54,6 +55,10 @@ export function readHostResult(steps: readonly StepRecord[], member: MemberName)
         ? null
         : { ...readNames(tidied, 'pending'), security: Number(tidied['security'] ?? 0) },
   };
+}
+
+export function listUnusedKernels({ explanation }: Pick<Run, 'explanation'>): RunEvent<'kernel-unused'>['hosts'] {
+  return explanation?.find((event) => event.code === 'kernel-unused')?.hosts ?? [];
 }
 
 function readReboot(record: StepRecord | undefined): HostResult['reboot'] {

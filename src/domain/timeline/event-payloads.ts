@@ -12,6 +12,7 @@ import type { ApprovalCountParams } from './access-params.ts';
 import type { NextCommand } from '../plan/actions.ts';
 import type {
   InstanceDifference,
+  KernelChange,
   LeftChange,
   PlanChangeParams,
   Rejection,
@@ -24,6 +25,7 @@ import type {
 } from './run-details.ts';
 import type { InstanceImpact } from '../cluster/impact.ts';
 import type { OperationRequest, ProcedureRequest } from '../plan/operations/requests.ts';
+import type { UnusedKernel } from '../observation/boot-facts.ts';
 
 /** An event that has no fields besides its code. */
 type NoFields = unknown;
@@ -205,6 +207,22 @@ interface ReasonEvents {
   };
   /** The patch file disappeared without taking effect, and the run will not write it again. */
   'patch-spent': { readonly run: RunId; readonly cluster: ClusterName };
+  /** Since its update, the host was taken off its new kernel, or these packages were downgraded or removed. */
+  'update-reverted': {
+    readonly member: MemberName;
+    readonly kernel: string | null;
+    readonly packages: readonly string[];
+  };
+  /** `error` is untrusted member output. */
+  'packages-unread': { readonly member: MemberName; readonly error: string };
+  /** A step has failed after the host's reboot, which brought this kernel or the run's packages into use. */
+  'update-suspected': {
+    readonly member: MemberName;
+    readonly kernel: KernelChange | null;
+    readonly notable: readonly string[];
+    readonly isReachable: boolean;
+    readonly areOthersOnline: boolean;
+  };
   'end-missed': NoFields;
   unmet: { readonly unmet: UnmetCheckParams };
   more: { readonly count: number };
@@ -320,6 +338,7 @@ interface OutcomeEvents {
   'instances-changed': { readonly changes: readonly ChangedInstances[] };
   /** `stopped` have no process on any member that was read, and `unread` are the other members. */
   instances: { readonly differing: readonly InstanceDifference[] } & Record<'stopped' | 'unread', readonly string[]>;
+  'kernel-unused': { readonly hosts: readonly (UnusedKernel & { readonly member: MemberName })[] };
   'not-in-step': {
     readonly title: string;
     readonly next: string;

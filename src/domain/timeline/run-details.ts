@@ -219,3 +219,10 @@ export interface LeftChange {
   /** The fingerprint of the new certificate, or the run's ID for files. Untrusted member output. */
   readonly detail?: string;
 }
+
+export interface KernelChange {
+  readonly from: string;
+  readonly to: string;
+  /** All of the host's kernels that are newer than `from`. */
+  readonly newer: readonly string[];
+}

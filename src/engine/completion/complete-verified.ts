@@ -32,6 +32,7 @@ import {
 import { getMessages } from '../../procedures/index.ts';
 import { getPackaging } from '../../domain/observation/packaging.ts';
 import { isUnverified } from '../../domain/finding/finding.ts';
+import { reportUnusedKernels } from '../execution/updated-hosts.ts';
 
 /**
  * The run ends as `accepted` instead of `succeeded` if a significant step was marked as done manually. The final state
@@ -54,12 +55,14 @@ export async function completeVerifiedRun(context: RunContext, { run, snapshot }
   const instances = compareInstances(run, snapshot.observation, record);
   const changes = reportInstanceChanges({ ...run, plan: withoutSkippedStages(run) }, evidence);
   const remaining = reportRemainingProblem(run.plan, diagnosis);
+  const kernels = reportUnusedKernels(run, snapshot.observation);
   const summary = [
     ...buildVerifiedSummary(context, { ...run, explanation: instances }, holdsRefreshes),
     ...instances,
     ...reportDowntime(run),
     ...reportHealing(withoutSkippedStages(run)),
     ...changes,
+    ...kernels,
     ...remaining,
     ...remainingSettings,
   ];
@@ -69,7 +72,7 @@ export async function completeVerifiedRun(context: RunContext, { run, snapshot }
   const leftovers = await releaseMembers(context, run);
   const undone = run.plan.undoes === undefined ? null : await deps.store.findRun(run.plan.undoes.run);
   const found = overrides.length === 0 ? remaining : [summarizeFindings(diagnosis.findings, getPackaging(diagnosis))];
-  const notes = [...found, ...instances, ...changes];
+  const notes = [...found, ...kernels, ...instances, ...changes];
   const transition = await journal.transition({
     from: ['running'],
     to: state,

@@ -20,6 +20,7 @@ import type { RunContext } from '../run-context.ts';
 import { removeOwnPatch, releaseMembers } from './clean-up.ts';
 import { completeVerifiedRun } from './complete-verified.ts';
 import { updateInstanceRecord } from '../execution/stored-instance-record.ts';
+import { inspectHosts } from '../execution/updated-hosts.ts';
 
 export async function finishRun(context: RunContext, outcome: RunOutcome): Promise<Run> {
   switch (outcome.kind) {
@@ -57,7 +58,7 @@ export async function pauseRun(
   const run = await context.journal.read();
   const patches = await removeOwnPatch(context, run);
   const timers = await stopTimers(context, listPreparedMembers(run));
-  const [instances, advice = adviseAfterPause(run, why)] = await inspectInstances(context, run);
+  const [instances, advice = adviseAfterPause(run, why)] = await inspectInstances(context, run, why);
   const leftovers = [...instances, ...patches, ...timers, ...listUnrevertedChanges(run, { isEnding: false })];
   const explanation = [...why, ...leftovers, ...(await readLeaseNotice(context)), next ?? advice];
   await context.deps.failpoints.hit('before-end');
@@ -72,20 +73,27 @@ export async function pauseRun(
   return isAborted ? abortRun(context, transition.run, 'paused', [...why, ...patches]) : transition.run;
 }
 
-/** No retry changes that a step has shut instances down, so the advice is to end the run. */
+/** No retry changes that a step has shut instances down, or that a host's update was reverted, so the advice is to end the run. */
 function adviseAfterPause(run: Run, why: readonly RunEvent[]): RunEvent {
   const hasShutDown = why.some(
     (event) => event.code === 'unmet' && event.unmet.code === 'instances-ended' && event.unmet.fate?.of === 'shut-down',
   );
-  return hasShutDown ? { code: 'abort-and-plan', run: run.id, cluster: run.cluster } : buildDecisionPrompt(run);
+  const isFinal = hasShutDown || why.some(({ code }) => code === 'update-reverted');
+  return isFinal ? { code: 'abort-and-plan', run: run.id, cluster: run.cluster } : buildDecisionPrompt(run);
 }
 
 /** Returns what the members show, and the next step if an instance may run twice, which no retry can change. */
-async function inspectInstances(context: RunContext, run: Run): Promise<readonly [readonly RunEvent[], RunEvent?]> {
+async function inspectInstances(
+  context: RunContext,
+  run: Run,
+  why: readonly RunEvent[],
+): Promise<readonly [readonly RunEvent[], RunEvent?]> {
   if (!['evacuate', 'restore', 'reboot', 'update-hosts', 'remove'].includes(run.strategy)) return [[]];
-  const { observation, diagnosis } = await reprobeCluster(context);
+  const snapshot = await reprobeCluster(context);
+  const { observation, diagnosis } = snapshot;
   const record = await updateInstanceRecord(context.deps.store, run, observation);
-  const instances = [...compareInstances(run, observation, record), ...reportMovedInstances(run, observation)];
+  const hosts = why.some(({ code }) => code === 'update-reverted') ? [] : await inspectHosts(context, run, snapshot);
+  const instances = [...hosts, ...compareInstances(run, observation, record), ...reportMovedInstances(run, observation)];
   const hasCopy = diagnosis.findings.some((one) => risksSecondCopy(one) || one.kind === 'instance-unverified');
   return hasCopy ? [instances, { code: 'explain', cluster: run.cluster }] : [instances];
 }
@@ -154,8 +162,9 @@ async function abortRun(
   reasons: readonly RunEvent[],
 ): Promise<Run> {
   const aborted: RunEvent = { code: 'aborted', by: run.abortRequestedBy, when: 'under-way' };
-  const [instances] = await inspectInstances(context, run);
-  const why = [aborted, ...reasons, ...instances, ...listUnrevertedChanges(run, { isEnding: true })];
+  const [instances] = await inspectInstances(context, run, reasons);
+  const found = [aborted, ...reasons, ...instances];
+  const why = [...found, ...listUnrevertedChanges({ ...run, explanation: found }, { isEnding: true })];
   return closeRun(context, run, { from, to: 'aborted', why, next: 'look' });
 }
 

@@ -21,6 +21,7 @@ import {
   buildVerifyFailureOutcome,
   buildLeaseFailureOutcome,
 } from '../outcome.ts';
+import { checkFinishedHosts } from './updated-hosts.ts';
 
 /** Interval between probes while members are starting. */
 const PROBE_INTERVAL_MS = 2_000;
@@ -61,6 +62,8 @@ export async function verifyRun(context: RunContext, run: Run): Promise<RunOutco
     });
     const met = unmet.length === 0;
     if (met && due.length === 0) {
+      const reverted = await checkFinishedHosts(context, current, snapshot.observation);
+      if (reverted.length > 0) return { kind: 'paused', why: reverted };
       // Confirm the lease, because the run must not claim a result that was reached while it did not hold the locks.
       const failure = await renewLease(context, current);
       if (failure !== null) return buildLeaseFailureOutcome(current, failure);

@@ -30,6 +30,8 @@ import { reprobeCluster } from '../reprobe.ts';
 import type { RunContext } from '../run-context.ts';
 import { checkApprovedCode } from './approved-code.ts';
 import { getPackaging } from '../../domain/observation/packaging.ts';
+import { listHostReports } from '../../domain/run/reverted-updates.ts';
+import { reportUnusedKernels } from '../execution/updated-hosts.ts';
 
 export async function applyOperatorDecision(context: RunContext, request: ResumeRequest): Promise<Run> {
   const run = await context.journal.read();
@@ -137,6 +139,8 @@ async function acceptFinalState(context: RunContext, run: Run, { by }: ResumeReq
   const explanation: readonly RunEvent[] = [
     { code: 'end-accepted', by },
     summarizeFindings(diagnosis.findings, getPackaging(diagnosis)),
+    ...listHostReports(run),
+    ...reportUnusedKernels(run, observation),
     ...compareInstances(run, observation, await updateInstanceRecord(context.deps.store, run, observation)),
     ...listManualOverrides(STEP_TYPES, run),
     ...listUnrevertedChanges(run, { isEnding: true }),

@@ -18,6 +18,7 @@ import { getPartText, type ProbeParts } from './part.ts';
 import { parseOutdatedServices } from './pending-updates.ts';
 import { parseProcesses } from './processes.ts';
 import { parseRunningOperations, parseStatuses, parseWorkload } from './workload.ts';
+import type { InstalledPackages } from '../../domain/observation/host-updates.ts';
 
 export function parseMaintenanceFacts(parts: ProbeParts): MaintenanceFacts {
   const boot = readPart(parts, 'boot');
@@ -40,6 +41,14 @@ export function parseMaintenanceFacts(parts: ProbeParts): MaintenanceFacts {
     ceph: readCeph(parts),
     ovn: readOvn(parts),
   };
+}
+
+/** Parses the output of the member command `installed-packages`. */
+export function parseInstalledPackages(parts: ProbeParts): Reading<InstalledPackages> {
+  const text = readPart(parts, 'packages');
+  if (!text.ok) return text;
+  const rows = splitLines(text.value).map((line) => line.split(' '));
+  return ok(new Map(rows.map(([name = '', version = '']) => [name, clipText(version)])));
 }
 
 function readSiteChecks(lines: readonly string[]): readonly SiteCheck[] {

@@ -6,6 +6,7 @@ import type { UpdateScope } from '../../domain/observation/host-updates.ts';
 import { joinSentences, listTruncated, quoteOutput } from '../../text/grammar.ts';
 import { UPDATE_PROGRAM_COMMAND } from '../../text/member-program.ts';
 import { formatElapsed } from '../../text/time.ts';
+import { formatUnusedKernels } from '../../text/kernels.ts';
 
 export interface UpdatesLine {
   readonly text: string;
@@ -94,13 +95,20 @@ function listLeftOutLines(hosts: readonly HostUpdates[], product: string): reado
   return text === '' ? [] : [{ text }];
 }
 
+export function listKernelLines(hosts: readonly HostUpdates[]): readonly UpdatesLine[] {
+  const behind = hosts.flatMap(({ member, unusedKernel }) =>
+    unusedKernel === null ? [] : { member, ...unusedKernel },
+  );
+  return behind.length === 0 ? [] : [{ text: formatUnusedKernels(behind) }];
+}
+
 export function listUpdatesLines(
   cluster: string,
   hosts: readonly HostUpdates[],
   product: string,
   now: number,
 ): readonly UpdatesLine[] {
-  const counted = [...listPendingLines(cluster, hosts), ...listLeftOutLines(hosts, product)];
+  const counted = [...listKernelLines(hosts), ...listPendingLines(cluster, hosts), ...listLeftOutLines(hosts, product)];
   const known = hosts.filter(({ pending }) => pending.kind === 'known');
   const none = `No pending updates${known.length === hosts.length ? '' : ` on ${formatMembers(known)}`}.`;
   const unknownLines = groupBy(listUnknown(hosts), ({ unknown }) => unknown.reason).flatMap((group) => {

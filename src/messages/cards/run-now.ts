@@ -10,9 +10,10 @@ import type { RunEvent } from '../../domain/timeline/event-payloads.ts';
 import { listTruncated, lowercaseFirst } from '../../text/grammar.ts';
 import { abortLabel, approveLabel, cancelLabel, planAgainLabel, resumeLabel, retryLabel } from '../answers/buttons.ts';
 import { formatPartialUpgradeAdvice } from '../runs/partial-upgrade.ts';
-import { findStepRemedy, formatRemedy, type StepRemedy } from '../runs/remedies.ts';
+import { findStepRemedy, formatRemedy, mayComeFromUpdate, type StepRemedy } from '../runs/remedies.ts';
 import { findStepReason, isConnectionProblem } from '../runs/step.ts';
 import { listPauseEvents } from '../runs/stop-cause.ts';
+import { formatWayBack, WAY_BACK } from '../runs/updated-hosts.ts';
 import { buildReplanCommand } from './values.ts';
 
 const PRESS_ABORT = `press ${abortLabel(false)}`;
@@ -56,15 +57,39 @@ function adviseOnPause(run: Run, events: readonly RunEvent[]): RichText {
   if (findApprovalRequest(run) !== undefined) return `to continue, an approver must press ${approveLabel(run.plan)}.`;
   if (events.at(-1)?.code === 'explain')
     return 'press Explain and follow its steps, because an instance may run twice.';
+  if (events[0]?.code === 'update-reverted')
+    return `${PRESS_ABORT}, so that the update goes no further. Then ${CHECK_STATUS}.`;
   if (!canRetry(run)) return richText`${PRESS_ABORT}, because this run cannot continue. Then run ${status}.`;
   if (findEvent(events, 'patch-spent') !== undefined)
     return richText`${PRESS_ABORT}, then run ${lxdCommand(`recover ${run.cluster}`)} for a new plan.`;
   const retry = `press ${formatRetryButton(run)}`;
+  const suspicion = findLeadingSuspicion(run);
+  if (suspicion !== undefined) return adviseWayBack(suspicion, events, retry);
   const advice = adviseRetry(run, events, retry);
   const split = findEvent(events, 'upgrade-split');
   return split === undefined
     ? advice
     : richText`${advice} ${formatPartialUpgradeAdvice(split, getPackaging(run.plan))}`;
+}
+
+/** Returns the update that may have caused the pause, if going back is what the operator should do now. */
+export function findLeadingSuspicion(run: Run): RunEvent<'update-suspected'> | undefined {
+  const events = listPauseEvents(run.explanation ?? []);
+  const [cause] = events;
+  if (run.state !== 'paused' || !canRetry(run) || findApprovalRequest(run) !== undefined) return undefined;
+  if (cause?.code !== 'step-open' || !mayComeFromUpdate(findStepReason(cause.note))) return undefined;
+  if (cause.note?.code === 'rejected' || cause.note?.code === 'look-rejected') return undefined;
+  const suspicion = findEvent(events, 'update-suspected');
+  // Another reboot could cost the quorum.
+  return suspicion?.areOthersOnline ? suspicion : undefined;
+}
+
+function adviseWayBack(suspicion: RunEvent<'update-suspected'>, events: readonly RunEvent[], retry: string): RichText {
+  const warning = suspicion.kernel === null ? '' : ` ${WAY_BACK.stopsKernelUpdates()}`;
+  // Instances that are recorded as stopped do not start with their host.
+  const staysStopped = findStepReason(findEvent(events, 'step-open')?.note ?? null) === 'none-running';
+  const next = staysStopped ? `start its instances and ${retry}` : retry;
+  return `${formatWayBack(suspicion)}.${warning} When ${suspicion.member} is back, ${next}.`;
 }
 
 function formatRetryButton(run: Run): string {

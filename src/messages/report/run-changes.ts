@@ -7,6 +7,7 @@ import type { StepKind } from '../../domain/plan/step-kinds.ts';
 import { listComparedHosts } from '../../domain/run/host-comparisons.ts';
 import { type HostResult, type Installation, readHostResult } from '../../domain/run/host-results.ts';
 import { readAchievedProcedure } from '../../domain/run/instance-outcome.ts';
+import { findReversion } from '../../domain/run/reverted-updates.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { listAffectedMembers, listRunSteps, mayHaveTakenEffect, type RunStep } from '../../domain/run/steps.ts';
 import { getMessages } from '../../procedures/index.ts';
@@ -29,7 +30,7 @@ export function listRunResults(run: Run): readonly (string | null)[] {
   return [
     decision === '' ? request : `${request} ${decision}.`,
     formatRecordedCountChange(run),
-    hasResult ? (getMessages(procedure).result?.(procedure, run.steps, getPackaging(run.plan)) ?? null) : null,
+    hasResult ? (getMessages(procedure).result?.(procedure, run, getPackaging(run.plan)) ?? null) : null,
     formatComparisonResult(listComparedHosts(run)) || null,
   ];
 }
@@ -51,11 +52,19 @@ export function buildVersionTable(run: Run): readonly Block[] {
   return table(['Members', `${product} before`, `${product} after`], rows);
 }
 
-type UpdatedHost = HostUpdates & HostResult;
+interface UpdatedHost extends HostUpdates, HostResult {
+  /** The names of the packages that the host has since lost. */
+  readonly reverted: readonly string[];
+}
 
-function listUpdates({ plan: { operation }, steps, startedAt }: Run): readonly UpdatedHost[] {
-  if (operation === undefined || !('updates' in operation.details) || startedAt === null) return [];
-  return operation.details.updates.map((host) => ({ ...host, ...readHostResult(steps, host.member) }));
+function listUpdates(run: Run): readonly UpdatedHost[] {
+  const { operation } = run.plan;
+  if (operation === undefined || !('updates' in operation.details) || run.startedAt === null) return [];
+  return operation.details.updates.map((host) => ({
+    ...host,
+    ...readHostResult(run.steps, host.member),
+    reverted: findReversion(run, host.member)?.packages ?? [],
+  }));
 }
 
 function wasSent(run: Run, kind: StepKind, member: MemberName): boolean {
@@ -63,7 +72,11 @@ function wasSent(run: Run, kind: StepKind, member: MemberName): boolean {
 }
 
 export function buildHostTable(run: Run): readonly Block[] {
-  const formatInstalled = ({ member, installation }: UpdatedHost): string => {
+  const formatInstalled = ({ member, installation, reverted }: UpdatedHost): string => {
+    if (installation !== null && reverted.length > 0) {
+      const lost = reverted.filter((name) => !installation.present.names.includes(name));
+      return `${Math.max(0, installation.installed - lost.length)} (${lost.length} reverted)`;
+    }
     if (installation !== null) return String(installation.installed);
     return wasSent(run, 'install-updates', member) ? 'Not confirmed' : 'None';
   };
@@ -77,10 +90,12 @@ export function buildHostTable(run: Run): readonly Block[] {
 }
 
 export function buildPackageTable(run: Run): readonly Block[] {
-  const installed = listUpdates(run).flatMap(({ member, packages, installation }) =>
+  const installed = listUpdates(run).flatMap(({ member, packages, installation, reverted }) =>
     installation === null
       ? []
-      : packages.flatMap((each) => describePackage(each, installation).map((cells) => ({ member, cells }))),
+      : packages
+          .filter(({ name }) => !reverted.includes(name))
+          .flatMap((each) => describePackage(each, installation).map((cells) => ({ member, cells }))),
   );
   const rows = groupBy(installed, ({ cells }) => cells.join(' ')).map((same) => [
     ...(same[0]?.cells ?? []),

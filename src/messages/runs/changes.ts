@@ -20,7 +20,7 @@ const SENTENCES: Readonly<Record<LeftChange['change'], (words: Words, pkg: Packa
   'change-ended': ({ names, was }) => `Any stuck snap change ${was} ended on ${names}.`,
   installed: ({ names, was }, pkg) =>
     `The planned ${pkg.product} ${pkg.hasSnapd ? 'revision' : 'version'} ${was} installed on ${names}.`,
-  updated: ({ names }) => `The updates are installed on ${names}.`,
+  updated: ({ names }) => `The updates were installed on ${names}.`,
   'updates-unfinished': ({ names, detail }, pkg) =>
     `Do not reboot ${names} until "dpkg --audit" lists nothing: its updates may be partly installed. apt's log is ${pkg.commonDir}/lockstep/${detail}/apt.log.`,
   'site-check': ({ names }) => `The site check before-stop has run on ${names}, and nothing has undone its changes.`,

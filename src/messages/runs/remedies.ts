@@ -112,6 +112,26 @@ export function findStepRemedy(reason: string, pkg: Packaging): StepRemedy | und
   return Object.hasOwn(remedies, reason) ? remedies[reason] : undefined;
 }
 
+/** These come from users, other programs or Lockstep's own checks, so no update of the host explains them. */
+const UNRELATED_TO_UPDATES: ReadonlySet<string> = new Set([
+  'copy-left',
+  'frozen-away',
+  'maintenance-running',
+  'may-run-elsewhere',
+  'mode-not-reverted',
+  'operation-running',
+  'revision',
+  'site-check-interrupted',
+  'site-check-running',
+  'site-check-unusable',
+  'taken-over',
+  'volume-left',
+]);
+
+export function mayComeFromUpdate(reason: string): boolean {
+  return !UNRELATED_TO_UPDATES.has(reason);
+}
+
 /** The words for continuing and for ending the run, such as `retry` or `press Retry step`. */
 interface Decisions {
   readonly retry: string;

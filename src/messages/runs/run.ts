@@ -44,6 +44,8 @@ import { formatLeftChange } from './changes.ts';
 import { formatTransferLeftovers } from './transfer.ts';
 import { formatLockPath, formatShellCommand, formatSnapCommand } from '../../text/shell-commands.ts';
 import { SNAP_LXD, type Packaging } from '../../domain/observation/packaging.ts';
+import { formatUnusedKernels } from '../../text/kernels.ts';
+import { formatReversion, formatSuspicion } from './updated-hosts.ts';
 
 export function formatRunEvents(payload: readonly RunEvent[], pkg: Packaging): string {
   return payload
@@ -387,6 +389,10 @@ const EVENT_MESSAGES: EventFormatters<SentenceCode> = {
     ),
   'patch-spent': () =>
     'The patch file is gone, but the cluster database is still unchanged. This run will not write the patch again, so a retry only repeats the wait.',
+  'update-reverted': formatReversion,
+  'packages-unread': ({ member, error }) =>
+    `The packages on ${member} could not be read, so it is unknown whether it still has its updates: ${quoteOutput(error)}.`,
+  'update-suspected': formatSuspicion,
   'end-missed': () => 'All steps completed, but the final verification failed.',
   unmet: ({ unmet }, pkg) => formatVerificationFailure(unmet, pkg),
   more: ({ count }) => `${plural(count, 'more problem')} not shown.`,
@@ -472,6 +478,7 @@ const EVENT_MESSAGES: EventFormatters<SentenceCode> = {
   'instances-moved': ({ moved }) => `Moved, and not back yet: ${formatMoves(moved)}.`,
   'instances-changed': ({ changes }) => formatInstanceChanges(changes),
   instances: formatInstanceOutcome,
+  'kernel-unused': ({ hosts }) => formatUnusedKernels(hosts),
   'not-in-step': ({ title, isHealthy }) => `${isHealthy ? '' : 'The cluster is not healthy yet. '}${title}.`,
   vouched: ({ by, steps }) =>
     `Marked as done by ${by}, not verified by Lockstep: ${steps.map(({ id, member }) => `${id} on ${member}`).join(', ')}.`,

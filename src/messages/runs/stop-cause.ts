@@ -36,6 +36,8 @@ const CAUSES: Readonly<Partial<Record<RunEvent['code'], string>>> = {
   changed: 'the cluster has changed',
   misfit: 'the cluster has changed',
   'gate-closed': 'the next step is not safe yet',
+  'update-reverted': "a host's update was reverted",
+  'packages-unread': 'an updated host could not be checked',
   'not-in-step': 'the final verification failed',
   'end-missed': 'the final verification failed',
 };

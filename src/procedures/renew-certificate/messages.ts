@@ -8,7 +8,7 @@ import type {
 import type { PlannedOperation } from '../../domain/plan/operations/requests.ts';
 import type { Plan } from '../../domain/plan/plan.ts';
 import type { PlanStage } from '../../domain/plan/step.ts';
-import type { StepRecord } from '../../domain/run/run.ts';
+import type { Run } from '../../domain/run/run.ts';
 import { inflect, joinSentences, listTruncated, quoteOutput } from '../../text/grammar.ts';
 import type { RefusalMessages } from '../../text/refusal-messages.ts';
 import { formatDuration } from '../../text/time.ts';
@@ -126,7 +126,7 @@ function formatDowntime({ outage }: CertificateDetails): string {
 }
 
 /** The plan cannot know a generated certificate, so its fingerprint and expiry are taken from a member's report. */
-function formatResult({ details }: Renewal, steps: readonly StepRecord[], pkg: Packaging): string {
+function formatResult({ details }: Renewal, { steps }: Run, pkg: Packaging): string {
   const reported = steps.flatMap(({ note }) => (note?.code === 'answer' ? [note.values] : []));
   const fingerprint = details.certificate?.fingerprint ?? reported.flatMap((values) => values['fingerprint'] ?? [])[0];
   const expires = reported.flatMap((values) => values['expires'] ?? [])[0] ?? '';

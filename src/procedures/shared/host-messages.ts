@@ -197,10 +197,12 @@ export function formatHostProgress(host: HostProgress, runState: RunState, pkg: 
   if (step === null) return state === 'done' ? formatFinishedHost(host) : 'not started';
   const name = check === undefined ? (getActivities(pkg)[step] ?? step) : `running the site check ${check}`;
   const activity = formatActivity(name, step, state, runState);
+  if (host.isReverted) return `update reverted, ${activity}`;
   return isUpdated ? `updated, ${activity}` : activity;
 }
 
-function formatFinishedHost({ isUpdated, isRebooted }: HostProgress): string {
+function formatFinishedHost({ isUpdated, isRebooted, isReverted }: HostProgress): string {
+  if (isReverted) return 'update reverted';
   if (isRebooted) return isUpdated ? 'updated and rebooted' : 'rebooted';
   return isUpdated ? 'updated, not rebooted' : 'not rebooted';
 }

@@ -2,8 +2,8 @@
 import { memberNames } from '../../domain/common/ids.ts';
 import { getPackaging } from '../../domain/observation/packaging.ts';
 import type { UpdateHostsTypes } from '../../domain/plan/operations/host-updates.ts';
-import { type HostResult, type NameList, readHostResult } from '../../domain/run/host-results.ts';
-import type { StepRecord } from '../../domain/run/run.ts';
+import { type HostResult, listUnusedKernels, type NameList, readHostResult } from '../../domain/run/host-results.ts';
+import type { Run } from '../../domain/run/run.ts';
 import { joinSentences, listAll, listTruncated, plural } from '../../text/grammar.ts';
 import type { RefusalMessages } from '../../text/refusal-messages.ts';
 import type { ProcedureMessages } from '../procedure.ts';
@@ -45,7 +45,7 @@ export const UPDATE_HOSTS_MESSAGES: ProcedureMessages<'update-hosts'> = {
     text: formatPackageFile(details.updates),
   }),
   verified: ({ details }) => `Updated ${formatScope(details)}, ${formatRebootCount(details)}. All members are online.`,
-  result: ({ details }, steps) => formatResult(details, steps),
+  result: ({ details }, run) => formatResult(details, run),
   argumentNote: (_, { call }) =>
     'sha256' in call
       ? 'The hash covers the name, the version and the file hash of each package for this member.'
@@ -96,9 +96,9 @@ interface HostOutcome extends HostResult {
 }
 
 /** Each fact stands once, with the hosts for which it holds. */
-function formatResult({ updates }: UpdateDetails, steps: readonly StepRecord[]): string {
+function formatResult({ updates }: UpdateDetails, run: Run): string {
   const hosts = updates.map(({ member, packages }) => ({
-    ...readHostResult(steps, member),
+    ...readHostResult(run.steps, member),
     approved: packages.length,
   }));
   const uncounted = memberNames(hosts.filter(({ pending }) => pending === null)).toSorted();
@@ -130,7 +130,8 @@ function formatResult({ updates }: UpdateDetails, steps: readonly StepRecord[]):
       ...lines,
       `What is still pending on ${listTruncated(uncounted)} is unknown, because the package lists could not be fetched.`,
     ].join('\n');
-  return [...lines, ...(hosts.every(({ pending }) => pending?.count === 0) ? ['Nothing is pending.'] : [])].join('\n');
+  const isComplete = hosts.every(({ pending }) => pending?.count === 0) && listUnusedKernels(run).length === 0;
+  return [...lines, ...(isComplete ? ['Nothing is pending.'] : [])].join('\n');
 }
 
 export const REBOOT_OUTCOMES: Readonly<Record<NonNullable<HostResult['reboot']>, string>> = {

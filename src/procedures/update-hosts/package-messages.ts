@@ -61,13 +61,19 @@ const NOTABLE: readonly (readonly [RegExp, string])[] = [
   [/^sudo$/, 'sudo'],
 ];
 
-export function listNotable(updates: readonly HostUpdates[]): readonly string[] {
+export function listNotable(updates: readonly Pick<HostUpdates, 'packages'>[]): readonly string[] {
   const names = [...new Set(updates.flatMap(({ packages }) => packages.map(({ name }) => name)))];
   const kernels = names.flatMap((name) => /^linux-image-(?:unsigned-)?(\d.*)$/.exec(name)?.[1] ?? []);
   return [
     ...kernels.map((release) => `kernel ${release}`),
     ...NOTABLE.filter(([pattern]) => names.some((name) => pattern.test(name))).map(([, label]) => label),
   ];
+}
+
+/** Names all of the packages, the notable ones first and by their usual names. */
+export function listNotablePackages(packages: readonly StagedPackage[]): readonly string[] {
+  const others = packages.filter(({ name }) => !NOTABLE.some(([pattern]) => pattern.test(name)));
+  return [...listNotable([{ packages }]), ...others.map(({ name }) => name)];
 }
 
 const WHY_LEFT_OUT: Readonly<Record<LeftOutPackage['reason'], string>> = {

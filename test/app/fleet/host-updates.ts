@@ -1,5 +1,5 @@
 /** A team whose hosts have updates, and what the tests ask about those hosts. */
-import { getPackages, offerPackages } from '../../../src/simulator/model/packages.ts';
+import { beginInstallation, getPackages, offerPackages } from '../../../src/simulator/model/packages.ts';
 import { REBOOT_REQUIRED_FILE } from '../../../src/simulator/model/reboot.ts';
 import type { PackageOffer } from '../../../src/simulator/model/types.ts';
 import { listStagedFiles } from '../../simulator/model-updates.ts';
@@ -7,6 +7,11 @@ import { approve, findNewestRun } from './procedure-requests.ts';
 import { startTeam } from './team.ts';
 
 const MAX_START_S = 60;
+
+/** As unattended-upgrades would. It ends a moment later. */
+export function installByHand(site, name: string, offers: readonly PackageOffer[]): void {
+  beginInstallation(site.world, site.member(name), offers);
+}
 
 /** Each host is offered the same updates. m1 is the leader, so a run takes m2, m3 and then m1. */
 export async function startHosts(offers: readonly PackageOffer[], settings = {}) {

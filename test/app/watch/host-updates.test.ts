@@ -109,10 +109,28 @@ describe('status', () => {
 
   test('does not offer the command while the cluster has a run, which would refuse it', () => {
     const counts = { host: { total: 1, security: 1 }, cluster: { total: 0 }, held: { total: 0 } };
-    const hosts = [{ member: 'm1', pending: { kind: 'known', counts } }];
+    const hosts = [{ member: 'm1', pending: { kind: 'known', counts }, unusedKernel: null }];
     const text = JSON.stringify(hostUpdatesBlocks('prod', hosts, { pkg: {}, hasActiveRun: true, now: NOW }));
     expect(text).toContain('Pending updates: 1 (1 security) on m1.');
     expect(text).not.toContain('update-hosts');
+  });
+
+  test('names a host that has passed over a newer kernel, for which no reboot is due', async () => {
+    const withKernel = (version: string) => {
+      const kernels = {
+        running: '6.12.1-amd64',
+        installed: ['6.12.1-amd64', version].map((each) => ({ version: each, installedAt: 0 })),
+      };
+      return setUp({ facts: { kernels, uptimeMs: HOUR_MS } }).status();
+    };
+    const { text, m1 } = await withKernel('6.12.10-amd64');
+    expect(m1).toMatchObject({
+      needsReboot: false,
+      unusedKernel: { running: '6.12.1-amd64', installed: '6.12.10-amd64' },
+    });
+    expect(text).toContain('m1 runs kernel 6.12.1-amd64, although 6.12.10-amd64 was installed');
+    expect(text).not.toContain('No pending updates');
+    expect((await withKernel('6.12.1-rt-amd64')).m1.unusedKernel).toBeNull();
   });
 
   test('says that there are none only of the hosts that have shown it', async () => {

@@ -79,7 +79,7 @@ export class AptMember {
     const options = `--root=${root.path} --log=${root.at('dpkg.log')} --force-not-root,script-chrootless,bad-path,unsafe-io`;
     root.standIn('dpkg', `#!/bin/sh\nexec /usr/bin/dpkg ${options} "$@"\n`);
     root.standIn('dpkg-query', `#!/bin/sh\nexec /usr/bin/dpkg-query --admindir=${root.at('var/lib/dpkg')} "$@"\n`);
-    for (const name of ['apt-get', 'apt-cache', 'apt-config'])
+    for (const name of ['apt-get', 'apt-cache', 'apt-config', 'apt-mark'])
       root.standIn(name, `#!/bin/sh\nAPT_CONFIG=${root.at('apt.conf')} exec /usr/bin/${name} "$@"\n`);
     const settings = [
       `Dir "${root.path}/";`,

@@ -18,6 +18,8 @@ interface Answer {
   readonly isHealthy?: true;
   /** Matches a warning or note of monitoring. */
   readonly posted?: RegExp;
+  /** Matches a note of the status card. */
+  readonly note?: RegExp;
 }
 
 const ANSWERS: Readonly<Record<string, Answer>> = {
@@ -45,6 +47,13 @@ const ANSWERS: Readonly<Record<string, Answer>> = {
     says: [/are not running on m1, m2 and m3.*db1, db2, db3, web2 and web3/, /^(?!.*(?:Healthy|Nothing to do))/],
     next: /stopped on purpose/,
     isHealthy: true,
+  },
+  'host-came-back-on-its-old-kernel': {
+    findings: ['info in-step m1,m2,m3'],
+    says: [],
+    next: /^Nothing to do$/,
+    isHealthy: true,
+    note: /^m2 runs kernel 6\.8\.0-79-generic, although 6\.8\.0-83-generic was installed/,
   },
   'acme-certificate-on-day-65-of-90': {
     findings: ['info in-step m1,m2,m3'],
@@ -328,7 +337,13 @@ test("a patch that needs an unavailable pool is also recognized in LXD 6.9's wor
 });
 
 test.each(Object.entries(ANSWERS))('diagnoses %s', (name, answer) => {
-  const { health, posted, findings, planned } = replay(name, readFileSync(new URL(`${name}.json`, DIRECTORY)));
+  const {
+    health,
+    posted,
+    notes = [],
+    findings,
+    planned,
+  } = replay(name, readFileSync(new URL(`${name}.json`, DIRECTORY)));
   expect(findings.map(({ severity, kind, members }) => `${severity} ${kind} ${members.join(',')}`)).toEqual(
     answer.findings,
   );
@@ -338,6 +353,7 @@ test.each(Object.entries(ANSWERS))('diagnoses %s', (name, answer) => {
   expect(findings[0].next).toMatch(answer.next);
   expect(health === 'ok').toBe(answer.isHealthy === true);
   expect(posted.join('\n')).toMatch(answer.posted ?? '');
+  expect(notes.join('\n')).toMatch(answer.note ?? /^$/);
   // If Lockstep can take the first step itself, `recover` plans it instead of refusing.
   const first = planned.next ?? planned.remediation[0].instructions;
   const whole = answer.isHealthy

@@ -29,6 +29,8 @@ import { assessHealth } from '../../../src/domain/diagnosis/health.ts';
 import { assessDiagnosis } from '../../../src/domain/watch/assessment.ts';
 import { formatEarlyWarning } from '../../../src/messages/watch.ts';
 import { replaySavedAnswers } from './saved-answers.ts';
+import { listHostUpdates } from '../../../src/domain/diagnosis/host-updates.ts';
+import { listKernelLines } from '../../../src/messages/cards/host-updates.ts';
 
 const RUN = requireRunId('rcase01');
 const NOT_A_CASE = 'It is not a case file, or is compressed or not UTF-8. "lockstep explain --save FILE" writes one.';
@@ -104,7 +106,9 @@ function replayObservation(observation) {
   const result = planDefaultRecovery(observation, diagnosis);
   const planned = formatPlannerResult(result);
   const remediation = remediationData(diagnosis.remediation, pkg);
+  const notes = listKernelLines(listHostUpdates(observation)).map(({ text }) => text);
   return {
+    ...(notes.length > 0 && { notes }),
     health: assessHealth(diagnosis),
     posted: assessDiagnosis(diagnosis, observation.endedAt).warnings.map((one) =>
       formatEarlyWarning(observation.cluster, one, pkg),

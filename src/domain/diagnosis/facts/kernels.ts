@@ -1,11 +1,17 @@
 /** Which of a host's installed kernels it will boot next. */
 import { getMemberTime } from '../../cluster/freshness.ts';
-import type { InstalledKernel } from '../../observation/boot-facts.ts';
+import type { InstalledKernel, UnusedKernel } from '../../observation/boot-facts.ts';
 import type { MemberObservation } from '../../observation/observation.ts';
 
 function compareVersions(a: string, b: string): number {
   // A process's first comparison takes 10 ms, and most hosts run their newest kernel.
   return a === b ? 0 : a.localeCompare(b, 'en', { numeric: true });
+}
+
+/** Compares the releases without their flavors, such as `-generic` and `-lowlatency`. */
+export function isNewerKernel(version: string, other: string): boolean {
+  const withoutFlavor = (full: string): string => full.replace(/-[a-z].*/, '');
+  return compareVersions(withoutFlavor(version), withoutFlavor(other)) > 0;
 }
 
 function findNewest(kernels: readonly InstalledKernel[]): InstalledKernel | undefined {
@@ -37,4 +43,12 @@ export function listNextKernels(observation: MemberObservation): readonly Instal
   const { running, installed = [] } = observation.facts?.kernels ?? {};
   const newest = findNewest(installed);
   return installed.filter((kernel) => kernel.version === running || kernel === newest);
+}
+
+/** Returns both kernels if the last boot passed over a newer one, and no kernel has been installed since. */
+export function findUnusedKernel(observation: MemberObservation): UnusedKernel | null {
+  const { running, installed = [] } = observation.facts?.kernels ?? {};
+  const newest = findNewest(installed)?.version;
+  if (running === undefined || newest === undefined || findPendingKernel(observation) !== undefined) return null;
+  return isNewerKernel(newest, running) ? { running, installed: newest } : null;
 }

@@ -59,3 +59,9 @@ export function hashPackageList(packages: readonly StagedPackage[]): string {
 export function isLoadedAtBoot({ name }: Pick<StagedPackage, 'name'>): boolean {
   return /^linux-image-|^(?:proxmox|pve)-kernel-\d|^(?:intel|amd64)-microcode$/.test(name);
 }
+
+/** Whether the package is part of a new kernel, or a metapackage that pulls one in. A rebuild of a kernel is neither. */
+export function isKernelPackage({ name, from }: Pick<StagedPackage, 'name' | 'from'>): boolean {
+  if (/^linux-.*-\d+\.\d+\.\d/.test(name)) return from === null;
+  return /^linux-(?:image|headers|modules|main-modules|tools|generic|virtual|lowlatency|oem|kvm|raspi)/.test(name);
+}

@@ -182,9 +182,9 @@ export class Session {
     );
   }
 
-  async reboot(member: string): Promise<void> {
+  async reboot(member: string, command?: ShellCommand): Promise<void> {
     const bootId = await this.lab.must(member, BOOT_ID);
-    await this.#logIn(member, 'sudo systemctl reboot', '');
+    await this.#logIn(member, command === undefined ? 'sudo systemctl reboot' : this.#print(command), '');
     await this.#waitForBoot(member, bootId);
   }
 

@@ -15,6 +15,8 @@ export const SWITCHES: Readonly<Record<string, readonly string[]>> = {
   'set-disk-aside': ['isDirectory', 'isEmpty'],
   'adopt-disk': ['isDirectory'],
   'apt-install': ['version'],
+  'remove-kernel': ['mayBeRunning'],
+  'downgrade-packages': ['added'],
   refresh: ['isDevmode'],
   'write-patch': ['retryS'],
   'new-certificate': ['isSupplied', 'usesApi'],
