@@ -26,6 +26,7 @@ function paste(member: AptMember, packages): void {
 describe.skipIf(!hasProgram('apt-get'))('going back', () => {
   test.each([[[]], [[{ name: 'helper', from: null }]]])('with the new dependencies %j', (added) => {
     const member = new AptMember('6.0.4');
+    member.must('mkdir -p var/cache/apt/archives/partial');
     member.offer({ name: 'firewall', version: OLD });
     member.offer({ name: 'firewall', version: NEW, suite: 'stable-security' });
     member.install({ name: 'firewall', version: NEW });

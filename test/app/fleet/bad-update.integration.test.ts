@@ -193,7 +193,7 @@ test('a host that comes back on its old kernel is named in the result and the re
     null,
     null,
   ]);
-  expect((await hosts.request('reboot prod --needed')).text).toContain('No reboot is due');
+  expect((await hosts.request('reboot prod --needed')).text).toContain('No reboot is needed');
 });
 
 test('during the pause, the member is left evacuated once, and nothing offers a restore by hand', async () => {

@@ -51,10 +51,10 @@ test('the numbers of commands', () => {
     ...rows,
   ]).toMatchInlineSnapshot(`
     [
-      "96 commands with 138 lines",
-      "snap: 131 printed, 96 run, 35 cannot run",
-      "incus: 110 printed, 107 run, 3 cannot run",
-      "lxd: 111 printed, 100 run, 11 cannot run",
+      "100 commands with 144 lines",
+      "snap: 137 printed, 102 run, 35 cannot run",
+      "incus: 116 printed, 113 run, 3 cannot run",
+      "lxd: 117 printed, 106 run, 11 cannot run",
     ]
   `);
 });
