@@ -5,7 +5,7 @@
 import type { ManualStep } from '../domain/remediation/shell-command.ts';
 import type { MemberName } from '../domain/common/ids.ts';
 import type { StageGate, PlanStage, PlanStep } from '../domain/plan/step.ts';
-import type { Run, StepRecord } from '../domain/run/run.ts';
+import type { Run } from '../domain/run/run.ts';
 import type { OutageDeclaration } from './shared/plan-stops.ts';
 import type { PlannerContext, ReachedMember } from './shared/planner-context.ts';
 import type { Reason } from './shared/reasons.ts';

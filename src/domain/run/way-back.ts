@@ -12,13 +12,14 @@ import { findReversion, listUpdatedPackages } from './reverted-updates.ts';
 import type { Run } from './run.ts';
 import { listRunSteps, mayHaveRun } from './steps.ts';
 
-/** Returns the host whose reboot has no known outcome, or for which a step after its reboot is not done. */
+/** Returns the host whose reboot has no known outcome, or whose step has failed after a reboot that is done or skipped. */
 export function findFailedHost(run: Run): MemberName | null {
   const steps = listRunSteps(run);
   const open = steps.find(({ record }) => record.state !== 'done');
   if (open === undefined || !mayHaveRun(open.record)) return null;
-  const reboot = steps.find(({ call, member }) => call.kind === 'reboot' && member === getSubject(open));
-  return reboot?.record.state === 'done' || reboot?.record.state === 'unknown' ? reboot.member : null;
+  const host = getSubject(open);
+  const reboot = steps.find(({ call, member }) => call.kind === 'reboot' && member === host);
+  return reboot === undefined || reboot.record.state === 'done' || reboot.record.state === 'unknown' ? host : null;
 }
 
 /** Returns null unless the host runs a newer kernel than before its reboot. One that does not answer is presumed to. */

@@ -215,7 +215,7 @@ interface ReasonEvents {
   };
   /** `error` is untrusted member output. */
   'packages-unread': { readonly member: MemberName; readonly error: string };
-  /** A step has failed after the host's reboot, which brought this kernel or the run's packages into use. */
+  /** A step has failed after the host's reboot or update, which may be due to this kernel or the run's packages. */
   'update-suspected': {
     readonly member: MemberName;
     readonly kernel: KernelChange | null;

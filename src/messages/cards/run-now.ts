@@ -85,11 +85,11 @@ export function findLeadingSuspicion(run: Run): RunEvent<'update-suspected'> | u
 }
 
 function adviseWayBack(suspicion: RunEvent<'update-suspected'>, events: readonly RunEvent[], retry: string): RichText {
-  const warning = suspicion.kernel === null ? '' : ` ${WAY_BACK.stopsKernelUpdates()}`;
+  const warning = suspicion.kernel === null ? '' : WAY_BACK.stopsKernelUpdates();
   // Instances that are recorded as stopped do not start with their host.
   const staysStopped = findStepReason(findEvent(events, 'step-open')?.note ?? null) === 'none-running';
   const next = staysStopped ? `start its instances and ${retry}` : retry;
-  return `${formatWayBack(suspicion)}.${warning} When ${suspicion.member} is back, ${next}.`;
+  return `${formatWayBack(suspicion)}${warning}. When ${suspicion.member} is back, ${next}.`;
 }
 
 function formatRetryButton(run: Run): string {

@@ -23,7 +23,7 @@ export interface HostCommands {
 }
 
 export function formatSuspicion({ member, kernel, notable, isReachable }: Suspicion): string {
-  if (kernel === null) return `Before the reboot, the run updated ${listTruncated(notable)} on ${member}.`;
+  if (kernel === null) return `The run has updated ${listTruncated(notable)} on ${member}.`;
   return `The reboot ${isReachable ? 'changed' : 'was to change'} the kernel of ${member} from ${kernel.from} to ${kernel.to}.`;
 }
 
@@ -79,7 +79,7 @@ export function findHoldOnOthers(run: Run): HostCommands | undefined {
 }
 
 export const WAY_BACK = {
-  stopsKernelUpdates: () => 'That stops kernel updates there: see Details.',
+  stopsKernelUpdates: () => ', which stops kernel updates',
   inDetails: () => 'Details has the commands to go back.',
   holdInDetails: () => 'Details has the command.',
   rebootRisk: (member: string) =>

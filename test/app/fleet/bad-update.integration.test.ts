@@ -44,9 +44,9 @@ async function press({ team }: Hosts, card, label: string, minutes = 3) {
   return posted[0];
 }
 
-async function runUntilPaused(offers, request = 'update-hosts prod', prepare = (_: Hosts): unknown => undefined) {
+async function runUntilPaused(offers, request = 'update-hosts prod', prepare?: (hosts: Hosts) => unknown) {
   const hosts = await startHosts(offers, { isMonitored: false });
-  await prepare(hosts);
+  await prepare?.(hosts);
   const card = await hosts.request(request);
   await hosts.approve(5);
   return { hosts, card };
@@ -203,4 +203,21 @@ test('during the pause, the member is left evacuated once, and nothing offers a 
     expect(answer.text).toContain('left evacuated by run');
     expect(answer.text).not.toMatch(/^\W*m2 is evacuated|for maintenance|cluster restore/m);
   }
+});
+
+test.each([
+  ['a kernel', UPDATES.kernel, 'reboot'],
+  ['a library', UPDATES.library, 'reboot'],
+  ['packages that need no reboot', UPDATES.withoutReboot, 'install-updates'],
+])('instances that lose their network after %s get the way back', async (_, offers, step) => {
+  const { hosts, card } = await runUntilPaused(offers, 'update-hosts prod', (each) =>
+    each.afterStep(step, 'm2', () => void (each.site.member('m2').faults.instancesLack = 'address')),
+  );
+  await hosts.team.watch(3);
+  expect(countCardLines(card.message)).toBeLessThanOrEqual(BUDGET);
+  expect(card.text).toMatch(/Now: To get m2's instances working/);
+  await paste(hosts, 'm2', findCommands(card));
+  delete hosts.site.member('m2').faults.instancesLack;
+  await press(hosts, card, 'Retry step');
+  expect([listLabels(card), hosts.listHosts('apt-started')]).toEqual([['Abort', 'Details'], ['m2']]);
 });
