@@ -20,6 +20,7 @@ const HELP = `Run a real LXD cluster on this machine to try Lockstep. Requires r
   npm run lab real [N]               the same with the real systemd and snapd, and a running container on each member
   npm run lab production [lxd]       three members, two of them emulated, with Incus or LXD, Ceph, OVN, AppArmor and a virtual machine
   npm run lab storage [lxd] [N]      emulated members (default: 1) with Incus or LXD, ZFS, LVM, Btrfs and spare disks that can fail
+  npm run lab grub                   one emulated member with Incus and a container, which boots from its disk through GRUB
   npm run lab pair                   download Debian 13's LXD, which the next lab offers as revision 503
   npm run lab scenario NAME          reset the cluster and apply a scenario (omit NAME to list them)
   npm run lab updates NAME           make host updates pending on real members (omit NAME to list them)
@@ -46,6 +47,7 @@ const FIRST_COMMANDS: Readonly<Record<MemberKind, string>> = {
   real: 'scenario downgraded-all',
   emulated: 'sh m2 ceph status',
   storage: 'sh m1 lsblk',
+  grub: 'sh m1 uname -r',
 };
 
 class UsageError extends Error {}
@@ -58,6 +60,7 @@ const COMMANDS: Readonly<Record<string, Command>> = {
   real: (args) => up(args, 'real'),
   production: async ([packaging]) => up([], 'emulated', requireGuestPackaging(packaging)),
   storage: async ([packaging, count = '1']) => up([count], 'storage', requireGuestPackaging(packaging)),
+  grub: () => up(['1'], 'grub', 'incus'),
   down: async () => {
     await new Lab(getDefaultSlot(), 1).down();
     return 'the lab was removed';

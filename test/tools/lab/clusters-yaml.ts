@@ -16,6 +16,7 @@ export function renderClustersYaml(access: LabAccess, mode: AccessMode = 'shell'
   const members = access.members.map(
     (member) => `      - {name: ${member.name}, host: ${member.host}, port: ${member.port}}`,
   );
+  const isEmulated = access.kind === 'emulated' || access.kind === 'storage' || access.kind === 'grub';
   return `clusters:
   lab:
     description: real daemons on this machine
@@ -25,7 +26,7 @@ ${members.join('\n')}
       ${login}
       key: ${JSON.stringify(access.key)}
       knownHosts: ${JSON.stringify(access.knownHosts)}
-      timeout: ${access.kind === 'emulated' || access.kind === 'storage' ? 60 : 10}s
+      timeout: ${isEmulated ? 60 : 10}s
     roles:
       viewers: ["*"]
       operators: [console:alice]

@@ -1,6 +1,7 @@
 #!/bin/bash
 # A real LXD cluster on this machine: N members, each with its own namespaces, root directory, sshd and LXD daemon. Their systemd and
-# snapd are stand-ins, or with LOCKSTEP_LAB_KIND=real the real programs. Kind `emulated` is the production lab, and `storage` the storage lab.
+# snapd are stand-ins, or with LOCKSTEP_LAB_KIND=real the real programs. Kind `emulated` is the production lab, `storage` the storage lab,
+# and `grub` one member with Incus that boots from its disk.
 #   lab.sh up [N]             members m1..mN, clustered, all on revision 502 (LXD 5.0.2, 318 API extensions)
 #   lab.sh on MEMBER CMD...   run a command on a member as root
 #   lab.sh disk MEMBER CMD... run a command in a member's file system only; also works when it is powered off
@@ -36,7 +37,7 @@ done
 # finish_cluster, reset, release_member, on and in_hardware. One that replaces start_cluster needs no finish_cluster.
 case $KIND:$PACKAGING in
   stand-in:snap | real:snap | real:signed | real:incus | real:incus-7 | real:incus-next | real:lxd | real:zabbly | emulated:incus | emulated:lxd) ;;
-  storage:incus | storage:lxd) ;;
+  storage:incus | storage:lxd | grub:incus) ;;
   *) fail "LOCKSTEP_LAB_KIND=$KIND and LOCKSTEP_LAB_PACKAGING=$PACKAGING are no known combination: see the top of $0" ;;
 esac
 # shellcheck source=/dev/null
@@ -60,5 +61,5 @@ case "${1:-}" in
   disk) shift; in_hardware "$@" ;;
   power-off) power_off "$2" ;;
   power-on) power_on "$2" ;;
-  *) sed -n '2,19s/^# \{0,1\}//p' "$0"; exit 2 ;;
+  *) sed -n '2,20s/^# \{0,1\}//p' "$0"; exit 2 ;;
 esac

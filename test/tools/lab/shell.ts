@@ -26,9 +26,10 @@ export interface LabSlot {
 
 /**
  * Whether the members' systemd, snapd and instances are stand-ins or the real programs. LXD and sshd are always real.
- * The kind `emulated` gives m2 and m3 a kernel of their own, and `storage` gives one to every member.
+ * The kind `emulated` gives m2 and m3 a kernel of their own, and `storage` gives one to every member. The one member
+ * of `grub` also has a boot loader.
  */
-export type MemberKind = 'stand-in' | 'real' | 'emulated' | 'storage';
+export type MemberKind = 'stand-in' | 'real' | 'emulated' | 'storage' | 'grub';
 
 /**
  * Real members can also have a signed snap from the lab's own store, Debian's Incus 6.0, Incus 7.0 or LXD, or packages
@@ -53,8 +54,9 @@ export function getDefaultSlot(): LabSlot {
 
 export function getDefaultKind(): MemberKind {
   const kind = process.env['LOCKSTEP_LAB_KIND'] ?? 'stand-in';
-  if (kind === 'stand-in' || kind === 'real' || kind === 'emulated' || kind === 'storage') return kind;
-  throw new Error(`LOCKSTEP_LAB_KIND must be stand-in, real, emulated or storage, not ${kind}`);
+  if (kind === 'stand-in' || kind === 'real' || kind === 'emulated' || kind === 'storage' || kind === 'grub')
+    return kind;
+  throw new Error(`LOCKSTEP_LAB_KIND must be stand-in, real, emulated, storage or grub, not ${kind}`);
 }
 
 export interface ScriptOptions {

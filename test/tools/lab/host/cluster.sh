@@ -3,7 +3,7 @@
 
 form_cluster() {
   local member token
-  for member in $(members); do wait_for 60 "the daemon of $member" on "$member" "${ADMIN[@]}" waitready --timeout 30; done
+  for member in $(members); do wait_for "$BOOT_SECONDS" "the daemon of $member" on "$member" "${ADMIN[@]}" waitready --timeout 30; done
   seed m1 <<S
 config:
   core.https_address: $(ip_of m1):8443

@@ -7,10 +7,14 @@ for part in real/debian-root storage/root storage/image emulated/kernel emulated
 done
 BOOT_SECONDS=300
 
-require_member_support() {
+require_emulator_support() {
   require_tools 'mmdebstrap e2fsprogs xz-utils iproute2 util-linux procps openssh-client' \
     mmdebstrap mke2fs xz ip unshare setpriv flock pgrep ssh ssh-keygen
   [ "$(uname -m)" = x86_64 ] && [ -c /dev/net/tun ] || fail 'emulated members need an x86-64 machine with /dev/net/tun'
+}
+
+require_member_support() {
+  require_emulator_support
   build_once "$GUEST_ROOT" 'Debian 13 with a kernel, QEMU and the storage tools' build_guest_root
   build_once "$ZFS_MODULE" 'the ZFS module' build_zfs_module
   build_once "$IMAGE" "the guests' disk" build_image
@@ -28,14 +32,16 @@ install_member() {
   echo "$(ip_of "$1") $(cut -d' ' -f1,2 "$IMAGE/host.key.pub")" >> "$LAB/known_hosts"
   ip tuntap add "$tap" mode tap
   ip link set "$tap" master "$BRIDGE" up
-  setsid bash "$HERE/storage/hardware.sh" "$GUEST_ROOT" "$LAB" "$CACHE" "$1" "$tap" "$(ip_of "$1")" \
+  setsid bash "$HERE/$KIND/hardware.sh" "$GUEST_ROOT" "$LAB" "$CACHE" "$1" "$tap" "$(ip_of "$1")" \
     < /dev/null > "$dir/hardware.log" 2>&1 9>&- &
   disown
   note_process $! "$dir/hardware.pid"
 }
 
 # The cluster has no pool: each test creates those that it needs.
-finish_cluster() {
+finish_cluster() { prepare_members; }
+
+prepare_members() {
   local member
   for member in $(members); do on "$member" install -D -o ops -m 600 /dev/stdin /home/ops/.ssh/authorized_keys < "$LAB/key.pub"; done
   on m1 sh -ec '$0 config set cluster.offline_threshold=60

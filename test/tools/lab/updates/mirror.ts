@@ -27,7 +27,8 @@ export function runOnAll(lab: Machines, command: string): Promise<readonly strin
 }
 
 export async function startMirror(lab: Machines): Promise<Mirror> {
-  if (lab.kind !== 'real') throw new Error('host updates need real members; start them with: npm run lab real');
+  if (lab.kind !== 'real' && lab.kind !== 'grub')
+    throw new Error('host updates need real members; start them with: npm run lab real');
   return new Mirror(lab, (await requireLabScript(lab.place, ['mirror'])).trim());
 }
 
