@@ -47,8 +47,8 @@ export class Session {
   }
 
   /** Like `paste`, for a line that Lockstep has printed. It may fail. */
-  pasteLine(member: string, line: string): Promise<{ readonly code: unknown; readonly output: string }> {
-    return this.#logIn(member, line, '');
+  pasteLine(member: string, line: string, input = ''): Promise<{ readonly code: unknown; readonly output: string }> {
+    return this.#logIn(member, line, input);
   }
 
   /** Like `paste`, for a line that must decline to do its work. */
