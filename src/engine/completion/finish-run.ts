@@ -93,7 +93,11 @@ async function inspectInstances(
   const { observation, diagnosis } = snapshot;
   const record = await updateInstanceRecord(context.deps.store, run, observation);
   const hosts = why.some(({ code }) => code === 'update-reverted') ? [] : await inspectHosts(context, run, snapshot);
-  const instances = [...hosts, ...compareInstances(run, observation, record), ...reportMovedInstances(run, observation)];
+  const instances = [
+    ...hosts,
+    ...compareInstances(run, observation, record),
+    ...reportMovedInstances(run, observation),
+  ];
   const hasCopy = diagnosis.findings.some((one) => risksSecondCopy(one) || one.kind === 'instance-unverified');
   return hasCopy ? [instances, { code: 'explain', cluster: run.cluster }] : [instances];
 }

@@ -97,7 +97,7 @@ export function formatComparisonResult(hosts: readonly ComparedHost[]): string {
   return joinSentences(
     intact === 0
       ? null
-      : `${plural(intact, 'instance')} ${inflect(intact, 'has', 'have')} lost no address, connectivity or port.`,
+      : `${plural(intact, 'instance')} ${inflect(intact, 'has its', 'have their')} addresses, connectivity and ports as before.`,
     exceptions.length === 0 ? null : `Not judged: ${exceptions.join('; ')}.`,
   );
 }

@@ -1,7 +1,9 @@
 # Prints the network state of the instances after a change. Lockstep compares it with the stored one, and repeats the call.
 . lib/instance-readings.sh
 
-define_compare_instances() { describe any read; }
+define_compare_instances() {
+  describe any read
+}
 
 run_compare_instances() { print_instance_readings; }
 

@@ -1,7 +1,9 @@
 # Prints the network state of the instances before a change, for Lockstep to store.
 . lib/instance-readings.sh
 
-define_record_instances() { describe any read; }
+define_record_instances() {
+  describe any read
+}
 
 run_record_instances() { print_instance_readings; }
 
