@@ -83,6 +83,7 @@ const HINTS: Readonly<Record<Suggestion['hint'], string>> = {
   fix: 'Resolve the reason above',
   'stop-in-place': 'To stop the instances in place instead of moving them, run',
   'left-out': 'Install those packages separately. To see what is pending, run',
+  hold: "To install only the other updates, hold those packages or the kernel's metapackage with apt-mark hold, and run",
   'by-name': 'To reboot anyway, run',
 };
 

@@ -31,7 +31,7 @@ export function applyAcceptances(observation: ClusterObservation, triage: Triage
   const { present, unknown } = reviewProblems(known, getDiagnosisContext(observation, releases), triage);
   const isCovered = (finding: Finding): boolean => {
     const own = present.filter((problem) => problem.finding === finding && problem.kind !== 'outage');
-    return finding.severity === 'warning' && own.length > 0 && own.every(({ accepted }) => accepted !== undefined);
+    return finding.severity !== 'critical' && own.length > 0 && own.every(({ accepted }) => accepted !== undefined);
   };
   const covered = triage.findings.filter(isCovered);
   const others = triage.findings.filter((finding) => !covered.includes(finding));

@@ -242,6 +242,7 @@ const okToStop = z.strictObject({
         'zfs-tools-missing',
         'packages-unfinished',
         'initrd-missing',
+        'kernel-failed',
         'frozen',
         'no-space',
       ]),

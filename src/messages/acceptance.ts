@@ -18,6 +18,7 @@ export const ACCEPTANCE_TEXT = {
     `Accepted ${name}${formatEnd({ at, until })} (“${reason}”)`,
   effect: () =>
     'It counts for neither health nor alerts unless it gets worse. Changes that it blocks are still refused.',
+  liftsBlock: () => 'Other hosts can now install and boot this update, until another one fails with it.',
   covers: (names: readonly string[]) => `This also accepts ${listTruncated(names)}, which cannot be checked meanwhile.`,
   takeBack: () => 'To take it back: ',
   takenBack: (name: string) => `The warning ${name} is no longer accepted.`,

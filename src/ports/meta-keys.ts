@@ -39,6 +39,8 @@ export const META_KEYS = {
   declaredDead: (cluster: ClusterName) => `declared-dead:${cluster}`,
   /** The instances that runs stopped before they ended early, and their other undone work. */
   interruptedInstances: (cluster: ClusterName) => `interrupted:${cluster}`,
+  /** The kernels and packages with which a host has failed, and the hosts' state before the open run's reboots. */
+  failedUpdates: (cluster: ClusterName) => `failed-updates:${cluster}`,
   /** The packaging that the last probe found, unless it is the snap. */
   packaging: (cluster: ClusterName) => `packaging:${cluster}`,
   /** What monitoring has reported. */

@@ -36,7 +36,8 @@ export interface Suggestion {
     | 'fix'
     | 'by-name'
     | 'stop-in-place'
-    | 'left-out';
+    | 'left-out'
+    | 'hold';
   readonly command: NextCommand;
 }
 

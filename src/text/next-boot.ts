@@ -3,6 +3,7 @@ import { assertNever } from '../domain/common/assert-never.ts';
 import type { BootDoubt } from '../domain/diagnosis/shared/next-boot.ts';
 import type { BootHazard } from '../domain/finding/kinds/host.ts';
 import type { ShellCommand } from '../domain/remediation/shell-command.ts';
+import { formatFailedHost } from './failed-updates.ts';
 import { listTruncated } from './grammar.ts';
 
 export interface BootRepair {
@@ -20,6 +21,8 @@ export function formatBootHazard(member: string, hazard: BootHazard): string {
   switch (hazard.kind) {
     case 'packages-unfinished':
       return `dpkg has not finished installing ${listTruncated(hazard.packages)} on ${member}, so the host may not boot.`;
+    case 'kernel-failed':
+      return `${member} would boot kernel ${hazard.kernel}, which failed on ${formatFailedHost(hazard.failure)}.`;
     case 'initrd-missing':
       return `Kernel ${hazard.kernel} on ${member} has a missing or empty initrd, so the host may not boot.`;
     case 'zfs-tools-missing':
@@ -56,6 +59,8 @@ export function listBootRepairs(member: string, hazard: BootHazard): readonly [B
       const text = `Finish the installation on ${member}, and fix what stops it, such as a full /boot or a DKMS module`;
       return [{ text, commands }];
     }
+    case 'kernel-failed':
+      return [buildKernelRemoval(member, hazard.kernel)];
     case 'initrd-missing':
       return [
         {
@@ -70,19 +75,22 @@ export function listBootRepairs(member: string, hazard: BootHazard): readonly [B
   }
 }
 
+function buildKernelRemoval(member: string, kernel: string): BootRepair {
+  return {
+    text: `To stay on the current kernel, remove the new one from ${member}. apt also removes the kernel's metapackage, so kernel updates stop until you install that again`,
+    commands: [{ of: 'remove-kernel', kernel }],
+  };
+}
+
 function listZfsRepairs(
   member: string,
   { kernel, isRunning, module, supportsExternal }: Extract<BootHazard, { kind: 'zfs-tools-missing' }>,
 ): readonly [BootRepair, ...BootRepair[]] {
   const upgrade: BootRepair = { text: `Upgrade LXD to a release whose snap has tools for ZFS ${module}`, commands: [] };
-  const removal: BootRepair = {
-    text: `To stay on the current kernel, remove the new one from ${member}. apt also removes the kernel's metapackage, so kernel updates stop until you install that again`,
-    commands: [{ of: 'remove-kernel', kernel }],
-  };
   const external: BootRepair = {
     text: `If ${member} can install ZFS tools that support that module, make the snap use them from its next start`,
     commands: USE_HOST_ZFS,
   };
   const others = supportsExternal ? [external] : [];
-  return isRunning ? [upgrade, ...others] : [removal, upgrade, ...others];
+  return isRunning ? [upgrade, ...others] : [buildKernelRemoval(member, kernel), upgrade, ...others];
 }

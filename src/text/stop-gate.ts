@@ -15,6 +15,7 @@ import type {
 } from '../domain/maintenance/stop-results.ts';
 import type { InstanceRef, RunningOperation } from '../domain/observation/maintenance-facts.ts';
 import type { BootHazard } from '../domain/finding/kinds/host.ts';
+import { formatUpdateAcceptance } from './failed-updates.ts';
 import { formatBootDoubt, formatBootHazard, listBootRepairs } from './next-boot.ts';
 import { formatEnableCommand, formatShellCommand, formatSnapCommand } from './shell-commands.ts';
 import type { Packaging } from '../domain/observation/packaging.ts';
@@ -128,6 +129,8 @@ export function formatStopBlocker(member: string, blocker: StopBlocker, pkg: Pac
     case 'initrd-missing':
     case 'zfs-tools-missing':
       return `${formatBootHazard(member, blocker)} ${formatBootRepair(member, blocker, pkg)}`;
+    case 'kernel-failed':
+      return `${formatBootHazard(member, blocker)} ${formatUpdateAcceptance(blocker.failure)}`;
     case 'zfs-module-missing':
       return (
         `${member} would boot kernel ${blocker.kernel}, which has no ZFS module, so its ZFS pools would not load. ` +

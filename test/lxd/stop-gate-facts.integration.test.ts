@@ -4,6 +4,8 @@ import { describe, expect, onTestFinished, test } from 'vitest';
 import { buildCall } from '../../src/lxd/call.ts';
 import { parseFrame } from '../../src/lxd/parse/frame.ts';
 import { parseVolumeSizes } from '../../src/lxd/parse/volume-sizes.ts';
+import { getPackaging } from '../../src/domain/observation/packaging.ts';
+import { formatShellCommand } from '../../src/text/shell-commands.ts';
 import { AptMember } from '../support/member/apt-member.ts';
 import { readMaintenanceFacts } from '../support/member/maintenance-member.ts';
 import { createOnlineMember, type FakeMemberRoot } from '../support/member/member-root.ts';
@@ -165,3 +167,22 @@ tank/virtual-machines/shop_db1 7 0 7\ntank/virtual-machines/shop_db1.block 900 0
     expect(measure(root, pool)).toMatchObject([{ pool: 'local', volumes }]);
   });
 });
+
+test.runIf(hasProgram('apt-get')).for(['6.8.0-83-generic', '6.12.57+deb13-amd64'])(
+  'the advice to remove kernel %s leaves none of its packages, and installs no unsigned one',
+  (kernel) => {
+    const member = new AptMember('6.0.4');
+    const images = [`linux-image-${kernel}`, `linux-image-unsigned-${kernel}`];
+    const other = `linux-image-${kernel.replace('.', '1')}`;
+    member.offer({ name: images[1], version: '1' });
+    member.install({ name: other, version: '1' });
+    member.install({ name: images[0], version: '1' });
+    member.install({ name: `linux-modules-extra-${kernel}`, version: '1', depends: images.join(' | ') });
+    member.install({ name: 'linux-image-generic', version: '1', depends: images[0] });
+    const command = formatShellCommand({ of: 'remove-kernel', kernel }, getPackaging({}));
+    member.must(`mkdir -p var/cache/apt/archives/partial && apt-get update && ${command.replace('sudo ', '')} -y`);
+    expect(member.must("dpkg-query -W -f '${db:Status-Status} ${Package}\\n' 'linux-*' | grep ^installed")).toBe(
+      `installed ${other}`,
+    );
+  },
+);

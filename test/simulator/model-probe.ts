@@ -187,6 +187,7 @@ function collectBoot({ member, readFile }: ToolContext, parts: Parts): readonly 
   addPart(parts, 'unfinished', [...unfinished, ...(packages.isInstalling ? ['busy'] : [])].join('\n'));
   return [
     `reboot-required ${readFile(REBOOT_REQUIRED_FILE) === null ? 'no' : 'yes'}`,
+    `apt-state ${JSON.stringify(packages.installed)}`,
     `kernel-running ${packages.runningKernel}`,
     ...packages.kernels.flatMap(({ version, installedAt, hasInitrd, hasZfs }) => [
       `kernel ${Math.floor(installedAt / 1000)} /boot/vmlinuz-${version}`,

@@ -1,8 +1,19 @@
 /** What Lockstep says and advises about a host's clock, cluster address, LXCFS and next boot. */
 import type { BootHazard, HostParams } from '../../domain/finding/kinds/host.ts';
+import type { FailedUpdate } from '../../domain/observation/failed-updates.ts';
+import { listKernelCommands } from '../../domain/run/way-back.ts';
 import { runOn } from '../../procedures/shared/manual-commands.ts';
+import { formatUpdate, formatUpdateAcceptance, formatUpdateFault } from '../../text/failed-updates.ts';
 import { formatBootHazard, listBootRepairs } from '../../text/next-boot.ts';
-import { buildPart, draftFix, draftManual, draftRestart, withTypedCommand } from '../shared/step-drafts.ts';
+import {
+  buildPart,
+  draftFix,
+  draftManual,
+  draftRestart,
+  type Members,
+  type StepDraft,
+  withTypedCommand,
+} from '../shared/step-drafts.ts';
 import { formatReported, inflect, joinSentences, listTruncated } from '../../text/grammar.ts';
 import { formatInstances } from '../../text/stop-gate.ts';
 import { formatElapsed } from '../../text/time.ts';
@@ -12,6 +23,7 @@ import { formatClockDistance, nameInstances } from '../shared/phrases.ts';
 
 const BOOT_HAZARD_DETAILS: Readonly<Record<BootHazard['kind'], string>> = {
   'packages-unfinished': 'a package installation is unfinished',
+  'kernel-failed': 'another host has failed with the next kernel',
   'initrd-missing': 'its next kernel has no initrd',
   'zfs-tools-missing': 'the snap has no ZFS tools for its next kernel',
 };
@@ -131,9 +143,12 @@ export const HOST_ADVICE: AdviceTable<keyof HostParams> = {
   },
   'reboot-unsafe': {
     describe: ({ members, says }) => ({
-      name: `${listTruncated(members)} is not safe to reboot`,
+      name: `${listTruncated(members)} ${inflect(members.length, 'is', 'are')} not safe to reboot`,
       details: BOOT_HAZARD_DETAILS[says.kind],
-      cause: formatBootHazard(listTruncated(members), says),
+      cause: joinSentences(
+        formatBootHazard(listTruncated(members), says),
+        says.kind === 'kernel-failed' ? formatUpdateAcceptance(says.failure) : null,
+      ),
     }),
     steps: ({ members, names, says }) => {
       const [repair, ...alternatives] = listBootRepairs(names, says);
@@ -144,7 +159,46 @@ export const HOST_ADVICE: AdviceTable<keyof HostParams> = {
       };
     },
   },
+  'update-failed': {
+    describe: ({ says }) => ({
+      name: says.isPresent
+        ? `${says.member} has failed with ${formatUpdate(says.update)}`
+        : `An update is held back after a failure on ${says.member}`,
+      details: says.isPresent ? formatUpdateFault(says) : formatUpdate(says.update),
+      cause: joinSentences(
+        formatFailureContext(says),
+        `No other host gets this update until it has worked on ${says.member}, even if that host goes back.`,
+        formatUpdateAcceptance(says),
+      ),
+    }),
+    steps: ({ members, says }) => (says.isPresent ? draftGoingBack(members, says) : draftNewerUpdate(members, says)),
+  },
 };
+
+function formatFailureContext(says: HostParams['update-failed']): string | null {
+  const { member, isPresent, fault, uptimeMs } = says;
+  if (!isPresent) return `On ${member}, ${formatUpdateFault(says)}.`;
+  if (fault.kind === 'step' || uptimeMs === undefined) return null;
+  return `${member} booted this kernel ${formatElapsed(uptimeMs)} ago, and no member works with it.`;
+}
+
+function draftGoingBack(members: Members, { member, update }: FailedUpdate): StepDraft {
+  if (update.kind === 'packages')
+    return draftManual(
+      'investigate',
+      members,
+      `Fix the cause on ${member}, or install the earlier versions of those packages`,
+    );
+  if (update.previous === null)
+    return draftManual('investigate', members, `Fix the cause on ${member}, or install and boot an earlier kernel`);
+  const text = `Take ${member} back to its previous kernel, ${update.previous}, with a reboot. Kernel updates stop until you install the metapackage again`;
+  const commands = listKernelCommands({ from: update.previous, to: update.kernel, newer: [update.kernel] });
+  return { ...draftManual('investigate', members, text), commands: runOn(members, ...commands), mayReboot: true };
+}
+
+function draftNewerUpdate(members: Members, { member }: FailedUpdate): StepDraft {
+  return draftManual('investigate', members, `Wait for a corrected update, and try it on ${member} first`);
+}
 
 function formatClockOffset(offsetMs: number): string {
   return `${formatClockDistance(offsetMs)} ${offsetMs < 0 ? 'behind' : 'ahead'}`;

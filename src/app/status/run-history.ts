@@ -1,9 +1,11 @@
 /**
  * Adds what earlier runs have left to every probe: the members that they declared dead, and their undone work. It also
- * remembers the packaging, so that the texts name the right product while no member answers, and adds the open problems.
+ * remembers the packaging, so that the texts name the right product while no member answers, and adds the open problems
+ * and the failed updates.
  */
 import * as z from 'zod';
 import type { AppDeps } from '../context/deps.ts';
+import { addFailedUpdates } from './failed-updates.ts';
 import { addUndoneWork } from './undone-work.ts';
 import { withDeclaredDead } from './declared-dead.ts';
 import { PACKAGING_IDS, type ClusterObservation } from '../../domain/observation/observation.ts';
@@ -30,7 +32,7 @@ export function withRunHistory(prober: AppDeps['prober'], deps: Deps): AppDeps['
   return {
     async probe(cluster, options) {
       const observation = await addPackaging(deps, await inner.probe(cluster, options));
-      return addKnownProblems(deps, await addUndoneWork(deps, observation));
+      return addFailedUpdates(deps, cluster, await addKnownProblems(deps, await addUndoneWork(deps, observation)));
     },
   };
 }

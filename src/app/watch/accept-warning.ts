@@ -101,14 +101,12 @@ export async function acceptWarning(
   if (!(await saveAcceptances(ctx, cluster, changes, ACCEPTANCE_TEXT.entry({ ...terms, name, reason }))))
     return rejectUnmatched(ctx, cluster, name, []);
   const summary = `${cluster.name}: ${ACCEPTANCE_TEXT.describe({ ...terms, name })}`;
+  const effect = problems[0].kind === 'update-failed' ? ACCEPTANCE_TEXT.liftsBlock() : ACCEPTANCE_TEXT.effect();
   return message(summary, 'neutral', [
     text(summary),
     text(`${problems[0].title}.`),
     ...(hidden.length === 0 ? [] : [text(ACCEPTANCE_TEXT.covers(nameWarnings(hidden).map((warning) => warning.name)))]),
-    note(
-      `${ACCEPTANCE_TEXT.effect()} ${ACCEPTANCE_TEXT.takeBack()}`,
-      mono(`/lxd watch unaccept ${cluster.name} ${name}`),
-    ),
+    note(`${effect} ${ACCEPTANCE_TEXT.takeBack()}`, mono(`/lxd watch unaccept ${cluster.name} ${name}`)),
   ]);
 }
 

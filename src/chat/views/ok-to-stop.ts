@@ -37,6 +37,7 @@ const EXPLAINED_BY_STATUS: readonly StopBlocker['kind'][] = [
   'resources-unavailable',
   'half-upgraded',
   'zfs-tools-missing',
+  'kernel-failed',
 ];
 
 export function okToStopData({ cluster, scope, assessment, needsReboot }: OkToStopView, pkg: Packaging): OkToStopData {

@@ -30,7 +30,14 @@ import { deadMemberRules } from './rules/dead-members.ts';
 import { checkDiskSpace, checkReadOnlyDisk, spaceRules } from './rules/disks.ts';
 import { checkEvacuated, healingRules, unfinishedWorkRules } from './rules/evacuation.ts';
 import { stuckDaemonRules } from './rules/hangs.ts';
-import { checkClockSkew, checkLxcfs, checkOwnAddress, checkNextBoot, checkRebootDue } from './rules/host.ts';
+import {
+  checkClockSkew,
+  checkFailedUpdates,
+  checkLxcfs,
+  checkOwnAddress,
+  checkNextBoot,
+  checkRebootDue,
+} from './rules/host.ts';
 import { checkLxdMissing, checkNotSnap, packageRules } from './rules/installation.ts';
 import { instanceRules } from './rules/instances.ts';
 import { checkOutdatedName, inventoryRules } from './rules/inventory.ts';
@@ -96,6 +103,7 @@ const RULES: readonly Rule[] = [
   resourceRules,
   poolRules,
   checkZfsModule,
+  checkFailedUpdates,
   checkNextBoot,
   leftoverRules,
   checkUndoneWork,

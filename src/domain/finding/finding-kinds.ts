@@ -195,6 +195,7 @@ const ORDER: readonly FindingKind[] = [
   'member-unresponsive',
   'pool-unavailable',
   'network-unavailable',
+  'update-failed',
   'lxd-warning',
   'dead-member-running',
   'recovery-unfinished',

@@ -85,5 +85,6 @@ export const REFUSAL_CODES = [
   'choice-required',
   'evacuation-running',
   'site-check-unusable',
+  'update-failed',
 ] as const;
 export type RefusalCode = (typeof REFUSAL_CODES)[number];

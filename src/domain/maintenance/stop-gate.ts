@@ -51,6 +51,7 @@ const BLOCKER_CHECKS: Record<Exclude<StopBlocker, { instances: unknown } | { kin
   'disabled-at-boot': 'host',
   'packages-unfinished': 'host',
   'initrd-missing': 'host',
+  'kernel-failed': 'host',
   'zfs-module-missing': 'host',
   'zfs-tools-missing': 'host',
   'pool-failed': 'instances',

@@ -1,5 +1,6 @@
 /**
  * An accepted warning counts for neither health nor alerts. The planner never sees an acceptance, so it lifts no refusal.
+ * The exception is `update-failed`, whose acceptance lets other hosts get that update.
  *
  * Invariant: an acceptance covers one problem, and no more than its least extent since. It ends with the problem, at its time, or when the problem gets worse.
  */
@@ -30,8 +31,12 @@ export function advanceAcceptance(
   return { ...accepted, extent: Math.min(extent, sighting.extent) };
 }
 
-/** What Lockstep could not read may hide anything. Only Ceph is a source that a team can choose to do without. */
+/**
+ * What Lockstep could not read may hide anything. Only Ceph is a source that a team can choose to do without. A failed
+ * update is held back even while it is only a note.
+ */
 export function isAcceptable({ kind, severity, subject }: ProblemId & { readonly severity: Severity }): boolean {
+  if (kind === 'update-failed') return true;
   return (
     severity === 'warning' &&
     isFindingKind(kind) &&
@@ -66,7 +71,7 @@ export interface NamedWarning<Problem extends ProblemId = ProblemId> {
 const ID_LENGTH = 8;
 const PLAIN_SUBJECT = /^\w[\w./-]{0,62}$/;
 
-function toWarningName({ kind, member, subject }: ProblemId): string {
+export function toWarningName({ kind, member, subject }: ProblemId): string {
   const about = kind === 'member-unreachable' ? member : (subject ?? member);
   if (about === null) return kind;
   return `${kind}:${PLAIN_SUBJECT.test(about) ? about : sha256(about).slice(0, ID_LENGTH)}`;
@@ -119,10 +124,10 @@ export function listUnaccepted(triage: Triage): readonly Sighting[] {
   return listSightings(triage).filter(({ key }) => !accepted.has(key));
 }
 
-/** Returns the IDs of the warnings that a card offers to accept. An outage can be accepted only with the command. */
+/** Returns the IDs of the warnings that a card offers to accept. An outage or a failed update takes the command. */
 export function listOfferedWarnings(triage: Triage): readonly string[] {
   const sightings = listUnaccepted(triage);
   return sightings.some(({ isAlert }) => isAlert)
     ? []
-    : nameWarnings(sightings.filter(isAcceptable)).map(({ id }) => id);
+    : nameWarnings(sightings.filter((one) => isAcceptable(one) && one.kind !== 'update-failed')).map(({ id }) => id);
 }

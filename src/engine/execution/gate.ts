@@ -23,6 +23,7 @@ import {
   requireStepRecord,
   type Step,
 } from '../../domain/run/steps.ts';
+import { isHeldUpdate } from '../../procedures/shared/failed-updates.ts';
 import { buildPlannerContext, type StrategyInput } from '../../procedures/shared/planner-context.ts';
 import { findSkippable } from '../../procedures/shared/rolling-reboot.ts';
 import { getStageDecision } from '../../domain/run/skipped-stages.ts';
@@ -111,9 +112,13 @@ export async function awaitGate(context: RunContext, run: Run, step: Step): Prom
     }
     const blockers = await findBlockers(context, run, step, input);
     const unmet = gate?.checksInstances ? await checkStoppedMembers(context, snapshot, record) : [];
-    if (blockers.length + unmet.length === 0) {
-      const reverted = gate?.isCheckpoint ? await checkFinishedHosts(context, run, snapshot.observation) : [];
+    const isOpen = blockers.length + unmet.length === 0;
+    // Accepting a held update is of no use to a run whose first host has gone back.
+    if (gate?.isCheckpoint && (isOpen || blockers.some(isHeldUpdate))) {
+      const reverted = await checkFinishedHosts(context, run, snapshot.observation);
       if (reverted.length > 0) return { kind: 'closed', why: reverted };
+    }
+    if (isOpen) {
       const delay = explainShutdownDelay(input, step);
       if (delay !== null || closedAt !== undefined) await showWait(context, delay);
       return { kind: 'open', isExplained: delay !== null };
@@ -181,9 +186,9 @@ async function checkStoppedMembers(
   return checked.flatMap((member) => checkInstances(evidence, member));
 }
 
-/** Whether waiting is of no use. Only an operator can end a stray copy. */
+/** Whether waiting is of no use. Only an operator can end a stray copy, or accept a held update. */
 function isLasting(blockers: readonly Reason[], unmet: readonly UnmetCondition[]): boolean {
-  return blockers.some(isStrayCopy) || unmet.some(({ lasting }) => lasting);
+  return blockers.some(isStrayCopy) || blockers.some(isHeldUpdate) || unmet.some(({ lasting }) => lasting);
 }
 
 function isStrayCopy({ says }: Reason): boolean {

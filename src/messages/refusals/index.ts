@@ -9,6 +9,7 @@ import { MEMBER_REFUSALS } from './members.ts';
 import { VERSION_CHANGE_REFUSALS } from './version-changes.ts';
 import type { RefusalMessages } from '../../text/refusal-messages.ts';
 import { VERSION_REFUSALS } from './versions.ts';
+import { formatHeldUpdate } from '../../text/failed-updates.ts';
 import { listTruncated } from '../../text/grammar.ts';
 import { formatProcessName, formatStopBlocker } from '../../text/stop-gate.ts';
 import { PROCEDURE_REFUSALS } from '../../procedures/index.ts';
@@ -34,6 +35,7 @@ const REFUSAL_MESSAGES: RefusalMessages<RefusalParams['of']> = {
     `A move of ${listTruncated(names.map(formatProcessName))} has not been seen to end, so a lost disk or a second copy cannot be ruled out yet.`,
   'stop-blocked': ({ member, blocker }, pkg) => formatStopBlocker(member, blocker, pkg),
   'updates-not-staged': ({ member, failure }) => formatUpdateStagingFailure(member, failure),
+  'update-held': ({ members, failure }) => formatHeldUpdate(members, failure),
   'read-only': formatAccessProblem,
   'program-outdated': formatAccessProblem,
   'program-unreported': formatAccessProblem,

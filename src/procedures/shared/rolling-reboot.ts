@@ -137,7 +137,7 @@ export function findSkippable(context: PlannerContext, members: readonly MemberN
   const isSettled = (host: ReachedMember): boolean =>
     findFacts(context, host) !== null &&
     checkRebootDue(context, host) !== 'reboot' &&
-    assessNextBoot(host.observation).kind === 'safe';
+    assessNextBoot(context.input.observation, host.observation).kind === 'safe';
   if (hosts.length < members.length || !hosts.every(isSettled)) return null;
   return memberNames(hosts.filter((host) => checkRebootDue(context, host) === 'unknown'));
 }

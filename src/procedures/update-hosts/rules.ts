@@ -9,6 +9,7 @@ import type { OperationRequest } from '../../domain/plan/operations/requests.ts'
 import { buildNextCommand } from '../../domain/remediation/next-command.ts';
 import type { ProcedureRules, Suggestion } from '../procedure.ts';
 import { GATE_WAIT_S } from '../shared/evacuation.ts';
+import { guardFailedUpdates, withoutReplacedKernels } from '../shared/failed-updates.ts';
 import type { PlannerContext, ReachedMember } from '../shared/planner-context.ts';
 import { type Reason, refuseIf } from '../shared/reasons.ts';
 import { buildRebootStages, withRebootProtection } from '../shared/reboot-stages.ts';
@@ -31,6 +32,11 @@ const INSTALL_TIMEOUT_S = 7200;
 export const updateHosts: ProcedureRules<'update-hosts'> = {
   ...ROLLING_REBOOT_RULES,
   findBlockers,
+  checkGate(context, gate, operation) {
+    const own = operation.details.updates.filter(({ member }) => member === gate.member);
+    const held = gate.check === 'cluster-healthy' ? guardFailedUpdates(context, own) : [];
+    return held.length > 0 ? held : ROLLING_REBOOT_RULES.checkGate(context, gate, operation);
+  },
   suggest,
   stages: buildStages,
   details: (context, request) => ({
@@ -56,7 +62,12 @@ function findBlockers(context: PlannerContext, request: UpdateRequest): readonly
   const unread = guardReadings(context, request);
   if (unread.length > 0) return unread;
   const unstaged = guardStaging(context, request);
-  return unstaged.length > 0 ? unstaged : guardHosts(context, request, (host) => forecastReboot(context, host));
+  if (unstaged.length > 0) return unstaged;
+  const updates = selectHosts(context, request).flatMap((host) => findUpdates(context, host) ?? []);
+  const held = guardFailedUpdates(context, updates);
+  if (held.length > 0) return held;
+  const reasons = guardHosts(context, request, (host) => forecastReboot(context, host));
+  return withoutReplacedKernels(reasons, updates);
 }
 
 /** Refuses if staging has failed on a host, or has found nothing to install while no reboot is due either. */
@@ -81,6 +92,7 @@ function suggest(context: PlannerContext, request: UpdateRequest, reasons: reado
     const isLeftOut = says.updates.some(({ leftOut }) => leftOut.some(({ reason }) => reason !== 'not-security'));
     return isLeftOut ? { hint: 'left-out', command: buildNextCommand('status', context.input.cluster.name) } : null;
   }
+  if (says?.of === 'update-held') return { hint: 'hold', command: { ...request, cluster: context.input.cluster.name } };
   if (reasons[0]?.code !== 'not-staged') return suggestForHosts(context, request, reasons, findBlockers);
   return { hint: 'fix', command: { ...request, cluster: context.input.cluster.name } };
 }

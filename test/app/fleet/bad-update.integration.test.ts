@@ -55,7 +55,7 @@ async function runUntilPaused(offers, request = 'update-hosts prod', prepare?: (
 async function expectWorking({ site, request }: Hosts): Promise<void> {
   const instances = site.world.state.members.flatMap((member) => member.instances);
   expect(instances.filter(({ pid }) => pid === null)).toEqual([]);
-  expect((await request('status prod')).summary).toBe('prod: healthy');
+  expect((await request('status prod')).summary).toMatch(/^prod: An update is held back .*otherwise healthy/);
 }
 
 test('a bad kernel is named, and going back stops the run before the next host', async () => {
@@ -113,6 +113,7 @@ test('if the kernel was not the cause, the next pause offers the packages', asyn
   await press(hosts, card, 'Retry step');
   await press(hosts, card, 'Abort');
   await expectWorking(hosts);
+  expect((await hosts.request('update-hosts prod m3')).text).toContain('m3 would get libssl3t64');
 });
 
 describe('a reboot stops after the first host', () => {

@@ -105,6 +105,7 @@ describe('an incident', () => {
       'space-low',
       'stale-entry',
       'store-closed',
+      'update-failed',
       'work-undone',
       'zfs-module-missing',
     ]);
@@ -137,6 +138,7 @@ describe('a monitoring warning', () => {
       'error-recurring',
       'program-outdated',
       'same-count-different-version',
+      'update-failed',
       'work-undone',
     ]);
     expect(filterKinds((kind) => assess([aFinding(kind, 'info', 'm2')], STOPPED_ONE()).out.length > 0)).toEqual([]);

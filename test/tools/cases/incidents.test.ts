@@ -42,6 +42,17 @@ const ANSWERS: Readonly<Record<string, Answer>> = {
     isHealthy: true,
     posted: /No space left on device/,
   },
+  '4637-no-container-starts-on-the-new-kernel': {
+    findings: [
+      'warning update-failed m2',
+      'warning lxd-warning m2',
+      'warning reboot-unsafe m1,m3',
+      'warning instance-down m2',
+    ],
+    says: [/m2 has failed with kernel 6\.8\.0-83-generic.*booted this kernel 20 min ago/, /^(?!.*reboot prod)/],
+    next: /previous kernel, 6\.8\.0-79-generic/,
+    posted: /m2 has failed with kernel/,
+  },
   '4712-most-instances-are-down': {
     findings: ['info in-step m1,m2,m3'],
     says: [/are not running on m1, m2 and m3.*db1, db2, db3, web2 and web3/, /^(?!.*(?:Healthy|Nothing to do))/],

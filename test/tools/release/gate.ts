@@ -76,6 +76,7 @@ const STORIES = {
   'test/app/fleet/calls.sampled.test.ts': ['in story 11'],
   'test/app/fleet/cards.integration.test.ts': NONE,
   'test/app/fleet/conditional-reboots.integration.test.ts': ['can be scheduled before', 'before an instance stops'],
+  'test/app/fleet/failed-updates.integration.test.ts': ['after it was purged', 'breaks the containers', 'on staging'],
   'test/app/fleet/heartbeat.integration.test.ts': NONE,
   'test/app/fleet/mutes.integration.test.ts': NONE,
   'test/app/fleet/night.integration.test.ts': ['a second loss of quorum is repeated', 'an unrelated plan holds no'],

@@ -3,7 +3,7 @@ import { getMemberTime } from '../../cluster/freshness.ts';
 import type { InstalledKernel, UnusedKernel } from '../../observation/boot-facts.ts';
 import type { MemberObservation } from '../../observation/observation.ts';
 
-function compareVersions(a: string, b: string): number {
+export function compareVersions(a: string, b: string): number {
   // A process's first comparison takes 10 ms, and most hosts run their newest kernel.
   return a === b ? 0 : a.localeCompare(b, 'en', { numeric: true });
 }

@@ -10,16 +10,23 @@ import { MAX_LISTED_INSTANCES, usesLxcfs } from '../../cluster/instances.ts';
 import { groupBy } from '../../common/group-by.ts';
 import { memberNames } from '../../common/ids.ts';
 import { toSingleLine } from '../../common/truncate.ts';
-import { createFinding, type Finding } from '../../finding/finding.ts';
+import { createFinding, type Evidence, type Finding } from '../../finding/finding.ts';
 import type { HostParams } from '../../finding/kinds/host.ts';
 import { listOutdatedServices } from '../../cluster/update-readings.ts';
 import { normalizeAddress } from '../../observation/cluster-address.ts';
+import { getUpdateSubject } from '../../observation/failed-updates.ts';
 import type { KnownProblem, ProblemEnd } from '../../observation/known-problems.ts';
-import { isSupported, type LogFact, type MemberObservation } from '../../observation/observation.ts';
+import {
+  type ClusterObservation,
+  isSupported,
+  type LogFact,
+  type MemberObservation,
+} from '../../observation/observation.ts';
 import { DAY_MS, HOUR_MS } from '../../time/units.ts';
 import { getClusterView } from '../shared/cluster-view.ts';
 import type { DiagnosisContext, ReachableMember } from '../diagnosis-context.ts';
 import { listFailedDials } from '../shared/dial-errors.ts';
+import { listFailedUpdates, stillHas } from '../shared/failed-updates.ts';
 import { findPendingKernel } from '../facts/kernels.ts';
 import { findDaemonStartTime, findNewestLine, isRecentLine, pickNewestLine } from '../facts/log-analysis.ts';
 import { apiEvidence, hostEvidence, logEvidence, reportIfAny } from '../shared/rule-helpers.ts';
@@ -190,24 +197,53 @@ function readLxcfs({ member, subject }: KnownProblem, { probed }: Readings): Pro
   return clearedIf(container === undefined || !usesLxcfs(container) || container.lxcfs !== undefined);
 }
 
-export function checkNextBoot({ reached }: DiagnosisContext): readonly Finding[] {
-  return reached.flatMap((node) => {
-    const says = assessNextBoot(node.observation);
-    if (!isBootHazard(says)) return [];
-    const running = node.facts.kernels?.running;
-    return createFinding(
-      { kind: 'reboot-unsafe', members: [node.member], says },
-      {
-        severity: 'warning',
-        evidence: running === undefined ? [] : [hostEvidence(node, { shows: 'kernel', running })],
-      },
-    );
+/** The hosts that would boot the same failed kernel share a finding. */
+export function checkNextBoot({ reached, observation: cluster }: DiagnosisContext): readonly Finding[] {
+  const unsafe = reached.flatMap((node) => {
+    const says = assessNextBoot(cluster, node.observation);
+    return isBootHazard(says) ? [{ ...node, says }] : [];
   });
+  return groupBy(unsafe, ({ member, says }) => (says.kind === 'kernel-failed' ? says.kernel : member)).flatMap(
+    (group) =>
+      group[0] === undefined
+        ? []
+        : reportIfAny(group, {
+            kind: 'reboot-unsafe',
+            says: group[0].says,
+            severity: 'warning',
+            evidence: group.flatMap(listKernelEvidence),
+          }),
+  );
+}
+
+function listKernelEvidence(node: ReachableMember): readonly Evidence[] {
+  const running = node.facts.kernels?.running;
+  return running === undefined ? [] : [hostEvidence(node, { shows: 'kernel', running })];
+}
+
+/** Once the host has gone back, the finding is a note that says why the update is still held back. */
+export function checkFailedUpdates({ reached, observation }: DiagnosisContext): readonly Finding[] {
+  return listFailedUpdates(observation)
+    .filter(({ cluster }) => cluster === observation.cluster)
+    .map((failure) => {
+      const hosts = observation.members.filter(({ member }) => member === failure.member);
+      const isPresent = hosts.some((host) => host.facts === null || stillHas(host, failure.update));
+      const uptimeMs = hosts[0]?.facts?.uptimeMs;
+      const says = { ...failure, isPresent, ...(uptimeMs !== undefined && { uptimeMs }) };
+      return createFinding(
+        { kind: 'update-failed', members: memberNames(hosts), says },
+        {
+          severity: isPresent ? 'warning' : 'info',
+          subjects: [{ member: null, subject: getUpdateSubject(failure.update) }],
+          evidence: reached.filter(({ member }) => member === failure.member).flatMap(listKernelEvidence),
+        },
+      );
+    });
 }
 
 /** Unless apt is still at work, such a host has a finding of its own. */
-function needsWorkFirst(observation: MemberObservation): boolean {
-  const outlook = assessNextBoot(observation);
+function needsWorkFirst(cluster: ClusterObservation, observation: MemberObservation): boolean {
+  const outlook = assessNextBoot(cluster, observation);
   const isInstalling = outlook.kind === 'unknown' && outlook.doubt === 'installing';
   return isInstalling || isBootHazard(outlook) || assessZfsAtBoot(observation).kind === 'missing';
 }
@@ -215,7 +251,8 @@ function needsWorkFirst(observation: MemberObservation): boolean {
 export function checkRebootDue({ reached, observation: cluster }: DiagnosisContext): readonly Finding[] {
   const affected = reached.filter(
     ({ observation }) =>
-      needsReboot(observation, listOutdatedServices(cluster, observation)) === true && !needsWorkFirst(observation),
+      needsReboot(observation, listOutdatedServices(cluster, observation)) === true &&
+      !needsWorkFirst(cluster, observation),
   );
   const kernels = affected.flatMap(({ observation }) => findPendingKernel(observation)?.version ?? []);
   const isFlagged = affected.some(({ facts }) => facts.isRebootRequired === true);
@@ -232,9 +269,7 @@ export function checkRebootDue({ reached, observation: cluster }: DiagnosisConte
     },
     severity: 'info',
     evidence: affected.flatMap((node) => [
-      ...(node.facts.kernels === undefined
-        ? []
-        : [hostEvidence(node, { shows: 'kernel', running: node.facts.kernels.running })]),
+      ...listKernelEvidence(node),
       ...listWaitingChanges(node.observation).map((change) => changeEvidence(node, change)),
     ]),
   });
@@ -245,5 +280,10 @@ export const HOST_SOURCES: SourceTable<HostParams> = {
   'address-missing': onMember((node) => node.facts.connectivity?.ownAddress === 'present' || hasLiveRead(node)),
   'lxcfs-dead': readLxcfs,
   'reboot-due': INSTALLATION,
-  'reboot-unsafe': onMember(has('leftovers'), ({ observation }) => assessNextBoot(observation).kind === 'safe'),
+  'reboot-unsafe': onMember(
+    has('leftovers'),
+    ({ observation }, { context }) => assessNextBoot(context.observation, observation).kind === 'safe',
+  ),
+  // The record of failed updates decides when it ends.
+  'update-failed': () => 'cleared',
 };

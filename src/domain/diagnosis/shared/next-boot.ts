@@ -1,9 +1,10 @@
 /** Decides whether a host would come back from a reboot, for the stop gate and for the finding `reboot-unsafe`. */
 import type { BootHazard } from '../../finding/kinds/host.ts';
 import type { Kernels } from '../../observation/boot-facts.ts';
-import type { MemberObservation } from '../../observation/observation.ts';
+import type { ClusterObservation, MemberObservation } from '../../observation/observation.ts';
 import { hasZfsTools, toZfsSeries } from '../../observation/zfs-tools.ts';
 import { listNextKernels } from '../facts/kernels.ts';
+import { isHeldFrom, listHeldUpdates } from './failed-updates.ts';
 
 /** `installing`: apt or dpkg is at work. The others name what could not be read. */
 export type BootDoubt = 'installing' | 'packages' | 'zfs-version' | 'pools';
@@ -23,8 +24,13 @@ const BOOT_PACKAGES: readonly RegExp[] = [
 ];
 
 /** Returns only the first hazard, because finishing an installation also builds the initrd and the modules. */
-export function assessNextBoot(observation: MemberObservation): BootOutlook {
-  return checkPackages(observation) ?? checkInitrd(observation) ?? checkZfsTools(observation) ?? { kind: 'safe' };
+export function assessNextBoot(cluster: ClusterObservation, host: MemberObservation): BootOutlook {
+  return (
+    checkPackages(host) ??
+    checkFailedKernel(cluster, host) ??
+    checkInitrd(host) ??
+    checkZfsTools(host) ?? { kind: 'safe' }
+  );
 }
 
 export function isBootHazard(outlook: BootOutlook): outlook is BootHazard {
@@ -45,6 +51,18 @@ function checkPackages({ facts }: MemberObservation): BootOutlook | null {
     halfInstalled: packages.filter(({ isHalfInstalled }) => isHalfInstalled).map(({ name }) => name),
     includesDaemon: unfinished.packages.some(({ name }) => facts?.package?.names?.includes(name) === true),
   };
+}
+
+function checkFailedKernel(cluster: ClusterObservation, host: MemberObservation): BootOutlook | null {
+  const untried = listNextKernels(host).filter(({ version }) => version !== host.facts?.kernels?.running);
+  for (const { version: kernel } of untried) {
+    const failure = listHeldUpdates(cluster).find(
+      (held) =>
+        held.update.kind === 'kernel' && held.update.kernel === kernel && isHeldFrom(held, cluster, host.member),
+    );
+    if (failure !== undefined) return { kind: 'kernel-failed', kernel, failure };
+  }
+  return null;
 }
 
 /** Every kernel that the host may boot counts. The last boot may have passed one over only because it did not start. */

@@ -1,7 +1,8 @@
 /** The kinds of findings about a host's clock, cluster address, LXCFS and next boot. */
 import type { MemberName } from '../../common/ids.ts';
+import type { FailedUpdate } from '../../observation/failed-updates.ts';
 import type { KindTable } from '../kind-definition.ts';
-import { FAULT, RISK } from '../problem-traits.ts';
+import { FAULT, RISK, SUSPECT_RISK } from '../problem-traits.ts';
 
 /** Why a host, or its storage, would not come back from a reboot. */
 export type BootHazard =
@@ -13,6 +14,7 @@ export type BootHazard =
       /** Whether the daemon's own package is unfinished too, which a plain dpkg must not configure. */
       readonly includesDaemon: boolean;
     }
+  | { readonly kind: 'kernel-failed'; readonly kernel: string; readonly failure: FailedUpdate }
   | { readonly kind: 'initrd-missing'; readonly kernel: string; readonly isRunning: boolean }
   /** The kernel has ZFS `module`, such as `2.3`, and the snap has tools only for the versions `tools`. */
   | {
@@ -54,6 +56,8 @@ export interface HostParams {
     readonly dueForMs?: number;
   };
   'reboot-unsafe': BootHazard;
+  /** `isPresent`: the host still has the update, or cannot be read. `uptimeMs` is the host's. */
+  'update-failed': FailedUpdate & { readonly isPresent: boolean; readonly uptimeMs?: number };
 }
 
 export const HOST_KINDS: KindTable<HostParams> = {
@@ -80,5 +84,15 @@ export const HOST_KINDS: KindTable<HostParams> = {
     startHazard: null,
     recoverable: false,
     problem: { ...RISK, causedBy: null },
+  },
+  'update-failed': {
+    check: null,
+    role: 'advisory',
+    startHazard: null,
+    recoverable: false,
+    watch: 'note',
+    problem: { ...SUSPECT_RISK, causedBy: null },
+    // A later failure is worse, and so ends an acceptance.
+    measureExtent: ({ at }) => at,
   },
 };

@@ -21,11 +21,11 @@ export function checkHost({ reached }: DiagnosisContext, { maintenance, member }
   };
 }
 
-export function checkBoot({ reached }: DiagnosisContext, member: MemberName): CheckResult {
+export function checkBoot({ reached, observation }: DiagnosisContext, member: MemberName): CheckResult {
   const own = reached.find((node) => node.member === member);
   // Other checks report a member that does not answer.
   if (own === undefined) return {};
-  const outlook = assessNextBoot(own.observation);
+  const outlook = assessNextBoot(observation, own.observation);
   if (outlook.kind === 'safe') return {};
   if (outlook.kind !== 'unknown') return { blockers: [outlook] };
   return { blockers: [{ kind: 'unknown', check: 'host', text: null, bootDoubt: outlook.doubt }] };

@@ -2,6 +2,7 @@
 import { sha256 } from '../../common/canonical-json.ts';
 import type { MemberName } from '../../common/ids.ts';
 import type { Result } from '../../common/result.ts';
+import type { FailedUpdate } from '../../observation/failed-updates.ts';
 import type { StagingFailure } from '../../observation/snap-updates.ts';
 import type { RebootTypes } from './evacuation.ts';
 
@@ -46,6 +47,7 @@ export interface UpdateHostsTypes {
 
 export interface HostUpdateRefusals {
   'updates-not-staged': { readonly member: MemberName; readonly failure: StagingFailure };
+  'update-held': { readonly members: readonly MemberName[]; readonly failure: FailedUpdate };
   'no-updates': { readonly updates: readonly HostUpdates[]; readonly isSecurityOnly: boolean };
 }
 

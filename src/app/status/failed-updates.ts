@@ -1,0 +1,93 @@
+/** Keeps the record of the kernels and packages with which a host has failed, and adds it to every probe. */
+import * as z from 'zod';
+import type { ClusterName } from '../../domain/common/ids.ts';
+import { parseJson } from '../../domain/common/json.ts';
+import { isAccepted } from '../../domain/diagnosis/shared/failed-updates.ts';
+import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
+import type { FailedUpdate } from '../../domain/observation/failed-updates.ts';
+import type { ClusterObservation } from '../../domain/observation/observation.ts';
+import { advanceFailedUpdates, type FailedUpdatesRecord } from '../../domain/run/failed-updates.ts';
+import { META_KEYS } from '../../ports/meta-keys.ts';
+import { isTransientStoreError } from '../../ports/store.ts';
+import type { AppDeps } from '../context/deps.ts';
+import { lenientArray, STORED_MEMBER } from '../context/stored-schemas.ts';
+import { loadRecord, withRecordLock } from '../problems/stored-record.ts';
+
+type Deps = Pick<AppDeps, 'store' | 'log'>;
+
+const TEXT = z.string();
+const PACKAGES = z.array(z.object({ name: TEXT, version: TEXT }));
+
+const RECORD = z.object({
+  reboots: lenientArray(
+    z.object({
+      run: TEXT,
+      member: STORED_MEMBER,
+      bootId: TEXT.nullable(),
+      from: TEXT,
+      to: TEXT,
+      aptStamp: TEXT.nullable(),
+    }),
+  ),
+  failures: lenientArray(
+    z.object({
+      cluster: TEXT,
+      member: STORED_MEMBER,
+      update: z.discriminatedUnion('kind', [
+        z.object({ kind: z.literal('kernel'), kernel: TEXT, previous: TEXT.nullable() }),
+        z.object({
+          kind: z.literal('packages'),
+          run: TEXT,
+          packages: PACKAGES,
+          aptStamp: TEXT.nullable(),
+          wasRebooted: z.boolean(),
+        }),
+      ]),
+      fault: z.discriminatedUnion('kind', [
+        z.object({ kind: z.literal('step'), run: TEXT, step: TEXT }),
+        z.object({ kind: z.enum(['instances', 'resources']), names: z.array(TEXT) }),
+      ]),
+      at: z.number(),
+    }),
+  ),
+});
+
+export async function addFailedUpdates(
+  deps: Deps,
+  { upgradeAfter }: Pick<ClusterConfig, 'upgradeAfter'>,
+  observation: ClusterObservation,
+): Promise<ClusterObservation> {
+  const own = await withRecordLock(deps.store, observation.cluster, () => updateRecord(deps, observation));
+  const inherited = upgradeAfter === undefined ? [] : await loadHeldUpdates(deps, upgradeAfter, observation.endedAt);
+  const failedUpdates = [...own, ...inherited];
+  return failedUpdates.length === 0 ? observation : { ...observation, failedUpdates };
+}
+
+/** A probe precedes every start and every resumption, so each failed step is seen while it is the latest run's. */
+async function updateRecord({ store, log }: Deps, observation: ClusterObservation): Promise<readonly FailedUpdate[]> {
+  const { cluster } = observation;
+  const before = await loadFailedUpdates(store, cluster);
+  const [run] = await store.listRuns({ cluster, order: 'start', limit: 1 });
+  const record = advanceFailedUpdates(before, observation, run);
+  const text = JSON.stringify(record);
+  if (store.isReadOnly === true || text === JSON.stringify(before)) return record.failures;
+  try {
+    await store.setMeta(META_KEYS.failedUpdates(cluster), text);
+  } catch (error) {
+    if (!isTransientStoreError(error)) throw error;
+    log.warn('failed to update the record of failed updates', { cluster, code: error.problem.code });
+  }
+  return record.failures;
+}
+
+async function loadHeldUpdates({ store }: Deps, cluster: ClusterName, now: number): Promise<readonly FailedUpdate[]> {
+  const { failures } = await loadFailedUpdates(store, cluster);
+  if (failures.length === 0) return [];
+  const { record } = await loadRecord(store, cluster);
+  return failures.filter((failure) => !isAccepted(failure, record, now));
+}
+
+async function loadFailedUpdates(store: Deps['store'], cluster: ClusterName): Promise<FailedUpdatesRecord> {
+  const stored = RECORD.safeParse(parseJson(await store.getMeta(META_KEYS.failedUpdates(cluster))));
+  return stored.data ?? { reboots: [], failures: [] };
+}

@@ -1,0 +1,39 @@
+/** The kernels and packages with which a host has failed. Times are epoch ms. */
+import type { MemberName } from '../common/ids.ts';
+
+interface PackageVersion {
+  readonly name: string;
+  readonly version: string;
+}
+
+export type Update =
+  /** `previous` is the kernel to go back to, if there is one. */
+  | { readonly kind: 'kernel'; readonly kernel: string; readonly previous: string | null }
+  /** What a run installed on a host that kept its kernel. `aptStamp` is the host's after the installation. */
+  | {
+      readonly kind: 'packages';
+      readonly run: string;
+      readonly packages: readonly PackageVersion[];
+      readonly aptStamp: string | null;
+      readonly wasRebooted: boolean;
+    };
+
+export type UpdateFault =
+  /** `step` is the kind of the step that has failed. */
+  | { readonly kind: 'step'; readonly run: string; readonly step: string }
+  /** The names of the first instances, or of the pools and networks. Untrusted member output. */
+  | { readonly kind: 'instances' | 'resources'; readonly names: readonly string[] };
+
+export interface FailedUpdate {
+  /** The cluster of `member`. It is the observed one, or the one that this follows (`upgradeAfter`). */
+  readonly cluster: string;
+  readonly member: MemberName;
+  readonly update: Update;
+  readonly fault: UpdateFault;
+  readonly at: number;
+}
+
+/** Returns what tells this update from the others: the kernel, or the run that installed the packages. */
+export function getUpdateSubject(update: Update): string {
+  return update.kind === 'kernel' ? update.kernel : update.run;
+}
