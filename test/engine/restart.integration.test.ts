@@ -33,7 +33,8 @@ test('reloads each member once, and waits for it before the next', async () => {
   const { runner, world, run } = await createRestartFixture();
   await runner.start(RUN);
   expect((await run()).state).toBe('succeeded');
-  expect(world.sent).toEqual(['m1', 'm2', 'm3'].flatMap((member) => [`reload@${member}`, `await-ready@${member}`]));
+  const steps = ['record-instances', 'reload', 'await-ready', 'compare-instances'];
+  expect(world.sent).toEqual(['m1', 'm2', 'm3'].flatMap((member) => steps.map((step) => `${step}@${member}`)));
 });
 
 test('pauses at a gate that stays closed, and continues on a retry once it is open', async () => {
@@ -89,7 +90,7 @@ test('asks the gate again before it repeats a step that was lost', async () => {
 
 test('asks the gate again after a crash between the intent and the step', async () => {
   const fixture = await createRestartFixture();
-  await fixture.startAndCrashAt('after-intent');
+  await fixture.startAndCrashAt('after-intent', 2);
   fixture.world.member('m3').daemon = 'stopped';
   await fixture.restart().reconcile();
   expect((await fixture.run()).explanation?.[0]?.code).toBe('gate-closed');
@@ -100,7 +101,7 @@ const STEP_FAILPOINTS = ['before-intent', 'after-intent', 'after-exec', 'after-o
 const RUN_FAILPOINTS = FAILPOINTS.filter((place) => /marker|running|verify|end/.test(place));
 
 test.for([
-  ...STEP_FAILPOINTS.flatMap((place) => [1, 2, 3, 4, 5, 6].map((nth) => [place, nth] as const)),
+  ...STEP_FAILPOINTS.flatMap((place) => [1, 2, 3, 4, 6, 10, 11, 12].map((nth) => [place, nth] as const)),
   ...RUN_FAILPOINTS.map((place) => [place, 1] as const),
 ])('reloads no member twice after a crash at %s number %i', async ([place, nth]) => {
   const fixture = await createRestartFixture();
