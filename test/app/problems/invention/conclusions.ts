@@ -20,6 +20,7 @@ import { buildPlannerContext } from '../../../../src/procedures/shared/planner-c
 import type { Reason } from '../../../../src/procedures/shared/reasons.ts';
 import { aCluster } from '../../../support/observation/cluster.ts';
 import type { Scene } from './scenes.ts';
+import { recordProbes } from '../../../support/decisions/verification.ts';
 
 const CLUSTER = aCluster();
 
@@ -93,7 +94,16 @@ export function conclude(scene: Scene): Conclusions {
 export function verifyRun(plan: Plan, start: Conclusions, { scene: { observation }, diagnosis }: Conclusions) {
   const before = createVerifyHistory(buildStartRecord(start.scene.observation, start.diagnosis));
   const history = updateVerifyHistory(before, observation, diagnosis, plan.baseline.targets);
-  const input = { stepTypes: STEP_TYPES, plan, observation, diagnosis, history, areSettingsRestored: true };
-  const evidence = { start: history.start, baseline: plan.baseline, readiness: [], observation };
+  const record = recordProbes(history.start, observation);
+  const input = {
+    stepTypes: STEP_TYPES,
+    plan,
+    observation,
+    diagnosis,
+    history,
+    instanceRecord: record,
+    areSettingsRestored: true,
+  };
+  const evidence = { start: history.start, baseline: plan.baseline, record, observation };
   return { unmet: listUnmetConditions(input), started: reportInstanceChanges({ plan, steps: [] }, evidence) };
 }
