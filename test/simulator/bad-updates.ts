@@ -5,10 +5,13 @@ import {
   getPackages,
   offerPackages,
 } from '../../src/simulator/model/packages.ts';
+import { writePackageFiles } from '../../src/simulator/model/package-files.ts';
 import { REBOOT_REQUIRED_FILE } from '../../src/simulator/model/reboot.ts';
 import type { Harm, PackageOffer, SimulatedMember } from '../../src/simulator/model/types.ts';
 import type { World } from '../../src/simulator/model/world.ts';
 import { UPDATES } from '../../src/simulator/update-scenarios.ts';
+
+export const HARMS: readonly Harm[] = ['containers', 'pool', 'network', 'address', 'connectivity', 'ports'];
 
 export interface BadUpdate {
   readonly carrier: 'kernel' | 'library';
@@ -34,4 +37,30 @@ export function addBadUpdate(world: World, member: SimulatedMember, update: BadU
 export function selectOldKernel(member: SimulatedMember): void {
   const packages = getPackages(member);
   packages.defaultKernel = packages.kernels[0].version;
+}
+
+export function runsBadUpdate(member: SimulatedMember): boolean {
+  return getPackages(member).harm !== undefined;
+}
+
+/** As `apt-get remove` does, this also removes the metapackage. */
+export function removeKernel(world: World, member: SimulatedMember, version: string): void {
+  const packages = getPackages(member);
+  const index = packages.kernels.findIndex((kernel) => kernel.version === version);
+  if (index === -1) return;
+  packages.kernels.splice(index, 1);
+  for (const name of [`linux-image-${version}`, 'linux-image-generic']) delete packages.installed[name];
+  for (const file of ['vmlinuz', 'initrd.img']) world.disk(member).remove(`boot/${file}-${version}`);
+  writePackageFiles(world, member, packages);
+}
+
+/** Makes the host's next boot one without the bad update. The boot menu is of no use against a library. */
+export function goBack(world: World, member: SimulatedMember, how: 'removal' | 'boot menu'): void {
+  const packages = getPackages(member);
+  const [{ name }] = UPDATES.library;
+  if (packages.installed[name].harm !== undefined) {
+    packages.installed[name] = getPackages({ ...member, packages: undefined }).installed[name];
+    writePackageFiles(world, member, packages);
+  } else if (how === 'boot menu') selectOldKernel(member);
+  else removeKernel(world, member, packages.runningKernel);
 }

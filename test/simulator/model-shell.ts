@@ -7,6 +7,7 @@ import { removeMember } from '../../src/simulator/model/membership.ts';
 import type { SimulatedMember } from '../../src/simulator/model/types.ts';
 import { getGroup, recordImpact, type World } from '../../src/simulator/model/world.ts';
 import type { CommandResult } from '../support/contract/follow-advice.ts';
+import { removeKernel } from './bad-updates.ts';
 import { callTool } from './model-probe.ts';
 import { servesDatabase } from './model-readers.ts';
 import { restoreBackup } from './model-steps.ts';
@@ -52,6 +53,11 @@ function runSimpleCommand(simulation: Simulation, name: string, command: string)
   const [, removedFile] = /^sudo rm (?:-f )?\/(\S+)$/.exec(command) ?? [];
   if (removedFile !== undefined) {
     disk.remove(removedFile);
+    return SUCCESS;
+  }
+  const [, kernel] = /apt-get remove '~i~n\^linux-\.\*-(.+)\$'$/.exec(command) ?? [];
+  if (kernel !== undefined) {
+    removeKernel(world, member, kernel.replaceAll('\\', ''));
     return SUCCESS;
   }
   const [, removedMember] = / cluster remove (\S+) --force/.exec(command) ?? [];

@@ -4,7 +4,9 @@ import { endInstances } from '../../src/simulator/model/daemon.ts';
 import { requestReboot } from '../../src/simulator/model/reboot.ts';
 import { killInstance } from '../../src/simulator/model/user-requests.ts';
 import { bootCluster } from '../../src/simulator/scenario-actions.ts';
+import { aCluster } from '../support/observation/cluster.ts';
 import { addBadUpdate, selectOldKernel } from './bad-updates.ts';
+import { probeModel } from './model-probe.ts';
 import { callMember } from './model-steps.ts';
 import { simulate } from './simulation.ts';
 
@@ -39,6 +41,9 @@ test.for([
   addBadUpdate(world, member, { carrier: 'kernel', harm, isInstalled: true });
   await reboot();
   expect(await call(harm === 'containers' ? 'restore' : 'await-online')).toMatch(failure);
+  const { facts } = probeModel(simulation, aCluster({ members: simulation.names })).members[1];
+  const unavailable = (resources) => resources.some(({ state }) => state === 'unavailable');
+  expect([unavailable(facts.pools), unavailable(facts.networks)]).toEqual([harm === 'pool', harm === 'network']);
   selectOldKernel(member);
   requestReboot(world, member);
   simulation.advanceSeconds(60);

@@ -53,7 +53,7 @@ interface Step {
   run?(call: Call): Outcome | Promise<Outcome>;
   /** By default, a step is done once it has succeeded in this run. */
   isDone?(call: Call): boolean;
-  /** The values that a step without `run` adds to its result. */
+  /** The values that a step adds to its result when it finds that it is done. */
   report?(call: Call): readonly string[];
   /** Its work outlasts the call. */
   readonly isPolled?: true;
@@ -325,6 +325,7 @@ const STEPS: Readonly<Record<string, Step>> = {
     writesFiles: true,
     isDone: (call) => getBootId(call.world, call.member) !== getPlannedBoot(call),
     run: reboot,
+    report: ({ world, member }) => [`boot=${getBootId(world, member)}`],
   },
   'await-peer': {
     isPolled: true,
@@ -408,12 +409,13 @@ async function runStep(command: string, call: Call): Promise<string> {
   if (step === undefined) throw new Error(`the model has no step ${command}`);
   const record = `${directory}/${command}.done`;
   const isDone = (): boolean => step.isDone?.(call) ?? disk.read(record) !== null;
+  const withValues = (status: string): string => [status, ...(step.report?.(call) ?? [])].join(' ');
   if (args.mode === 'cleanup') return (await step.run(call)) ?? 'done';
   if (args.mode === 'check') {
     const isUnderWay = step.isPolled && (step.run === undefined || disk.read(record) !== null);
-    return isDone() ? 'done' : isUnderWay ? 'cannot-tell reason=not-ready' : 'not-done';
+    if (isDone()) return step.isPolled ? withValues('done') : 'done';
+    return isUnderWay ? 'cannot-tell reason=not-ready' : 'not-done';
   }
-  const withValues = (status: string): string => [status, ...(step.report?.(call) ?? [])].join(' ');
   if (isDone()) return withValues('already');
   if (step.run === undefined)
     return (await call.until(isDone, step.isPolled ? 10 : Number(args.wait)))

@@ -198,7 +198,10 @@ export function moveInstance(from: SimulatedMember, to: SimulatedMember, instanc
 /** Returns LXD's error, or null on success. */
 export function startAndRecord(world: World, member: SimulatedMember, instance: Instance): string | null {
   const error = findStartError(member, instance);
-  if (error !== null) return `Failed to start instance "${instance.name}": ${error}`;
+  if (error !== null) {
+    recordImpact(world, member, `start-failed ${instance.name}`);
+    return `Failed to start instance "${instance.name}": ${error}`;
+  }
   // LXD finds a stray copy running.
   const stray = member.instances.find(({ name, isStray }) => isStray === true && name === instance.name);
   member.instances = member.instances.filter((one) => one !== stray);

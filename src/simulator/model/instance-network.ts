@@ -5,8 +5,8 @@ const BRIDGE_SUBNET = '10.158.0';
 const MAX_HOST_NUMBER = 250;
 
 /** An instance without an address reaches nothing. */
-export function lacks({ faults }: SimulatedMember, instance: Instance, what: InstanceLack): boolean {
-  const lacking = [faults.instancesLack, instance.lacks];
+export function lacks({ faults, packages }: SimulatedMember, instance: Instance, what: InstanceLack): boolean {
+  const lacking = [faults.instancesLack, packages?.harm, instance.lacks];
   return lacking.includes(what) || (what === 'connectivity' && lacking.includes('address'));
 }
 

@@ -251,7 +251,7 @@ interface HostState {
 }
 
 /** What a bad kernel or package breaks on a host that has booted with it. */
-export type Harm = 'containers' | 'pool' | 'network';
+export type Harm = 'containers' | 'pool' | 'network' | InstanceLack;
 
 /** The newest version of a package on the mirror. */
 export interface PackageOffer {

@@ -10,11 +10,12 @@ import { getGroup, getPaths, logFromLxd, type World } from './world.ts';
 interface WarningKey {
   readonly type_code: number;
   readonly entity_id: number;
+  readonly project_id?: number;
 }
 
 export const OFFLINE_MEMBER = 21;
 const POOL_UNAVAILABLE: WarningKey = { type_code: 24, entity_id: 1 };
-const NETWORK_UNAVAILABLE: WarningKey = { type_code: 20, entity_id: 1 };
+const NETWORK_UNAVAILABLE: WarningKey = { type_code: 20, entity_id: 1, project_id: 1 };
 const NEW = 1;
 const RESOLVED = 3;
 const POOL_RETRY_MS = 60_000;

@@ -21,10 +21,19 @@ export async function explore(story: Story): Promise<Exploration> {
   const transcript = [
     `seed ${story.seed}: ${story.size} members, ${story.series}${story.hasHealing ? ', automatic healing' : ''}${story.watchEveryS === null ? '' : ', monitored'}`,
   ];
-  const log = (line: string): void => void transcript.push(line);
+  const log = (line: string): void => {
+    // A comparison repeats its call for minutes.
+    if (
+      line !== transcript.findLast((earlier) => !earlier.includes(' user at ')) ||
+      !line.includes('compare-instances')
+    )
+      transcript.push(line);
+  };
   const simulation = createHosts(story);
   const users = new Users(simulation, story.seed, story.users, log);
-  const truth = new Truth(simulation, log, users);
+  const truth = new Truth(simulation, log, users, story.badUpdate);
+  // A host without instances shows no harm, so each keeps those that it has.
+  if (story.badUpdate !== undefined) for (const name of users.expected.keys()) users.reserve(name);
   const service = startService(simulation, truth, story);
   const advice = new AdviceTruth(simulation, service, log);
   const operator = new Operator(simulation, service, truth, advice, log);
@@ -44,6 +53,7 @@ export async function explore(story: Story): Promise<Exploration> {
     'follow status': (action) => operator.followStatus(action),
     'follow card': ({ choice, steps }) => operator.followCard(choice, steps),
     request: ({ line, steps }) => operator.request(line, steps),
+    'go back': ({ how }) => operator.goBack(how),
     abort: () => operator.abort(),
     'read status': () => operator.readStatus(),
     'paste late': () => operator.pasteLate(),
@@ -76,14 +86,14 @@ export async function explore(story: Story): Promise<Exploration> {
     return {
       violation: advice.violations[0]?.invariant ?? null,
       transcript,
-      reached: [...operator.seen, ...users.seen, ...truth.hosts.seen, `end: ${end}`],
+      reached: [...operator.seen, ...users.seen, ...truth.hosts.seen, ...truth.harm.seen, `end: ${end}`],
     };
   } catch (error) {
     log(error instanceof Violation ? `VIOLATION ${error.message}` : error.stack);
     return {
       violation: error instanceof Violation ? error.invariant : 'exception',
       transcript,
-      reached: [...operator.seen, ...users.seen, ...truth.hosts.seen],
+      reached: [...operator.seen, ...users.seen, ...truth.hosts.seen, ...truth.harm.seen],
     };
   } finally {
     await service.close();

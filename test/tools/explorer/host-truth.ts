@@ -3,7 +3,7 @@ import type { MemberCall } from '../../../src/domain/plan/member-call.ts';
 import { getPackages, listUnfinished } from '../../../src/simulator/model/packages.ts';
 import { REBOOT_REQUIRED_FILE } from '../../../src/simulator/model/reboot.ts';
 import type { SimulatedMember } from '../../../src/simulator/model/types.ts';
-import { listSiteChecks, readLastCall } from '../../simulator/model-site-checks.ts';
+import { isOutdated, listSiteChecks, readLastCall } from '../../simulator/model-site-checks.ts';
 import type { Simulation } from '../../simulator/simulation.ts';
 import { demand } from './violation.ts';
 
@@ -74,11 +74,26 @@ export class HostTruth {
     if (command === 'install-updates') return;
     demand(!isConditional || stopped.has(member) || this.#isDue(member), 'host stopped without a due reboot', step);
     stopped.add(member);
-    if (command === 'evacuate')
-      demand(!this.#listFailedChecks(member, args.run).includes('before-stop'), 'site check ignored', step);
+    if (command === 'site-check') this.#allowRenewal(member, args);
+    if (command === 'evacuate') this.#checkBeforeStop(member, args.run);
     if (command !== 'reboot') return;
     demand(getPackages(member).kernels.at(-1).hasInitrd, 'reboot into a broken kernel', step);
     rebooted.add(member);
+  }
+
+  /** An answer that has become too old is asked for again without an operator. */
+  #allowRenewal(member: SimulatedMember, { run, name }: MemberCall['args']): void {
+    const { world } = this.#simulation;
+    const last = readLastCall(world, member, run, name);
+    if (last !== null && isOutdated(world, name, last))
+      this.#run.started.delete(`site-check ${name} on ${member.name}`);
+  }
+
+  #checkBeforeStop(member: SimulatedMember, run: string): void {
+    demand(!this.#listFailedChecks(member, run).includes('before-stop'), 'site check ignored', member.name);
+    const wasCalled = readLastCall(this.#simulation.world, member, run, 'before-stop') !== null;
+    const isRecent = this.#run.started.has(`site-check before-stop on ${member.name}`);
+    demand(!wasCalled || isRecent, 'evacuation on an old answer', member.name);
   }
 
   noteImpact(member: SimulatedMember, event: string): void {
@@ -102,6 +117,10 @@ export class HostTruth {
         demand(result.includes(', rebooted') === isRebooted, 'false result', `${member.name}: ${result}`);
         demand(listUnfinished(packages).length === 0, 'false result', `${member.name} has unfinished packages`);
         demand(packages.outdatedServices.length === 0, 'due reboot skipped', member.name);
+        if (isRebooted && packages.runningKernel !== packages.kernels.at(-1).version) {
+          demand(text.includes(packages.runningKernel), 'old kernel not named', member.name);
+          this.seen.add('hosts: back on the old kernel');
+        }
         this.seen.add(isRebooted ? 'hosts: rebooted' : 'hosts: reboot skipped');
       }
     }

@@ -9,6 +9,7 @@ import { powerOn, REBOOT_REQUIRED_FILE } from '../../../src/simulator/model/rebo
 import type { SimulatedMember } from '../../../src/simulator/model/types.ts';
 import { bootCluster } from '../../../src/simulator/scenario-actions.ts';
 import { UPDATES } from '../../../src/simulator/update-scenarios.ts';
+import { addBadUpdate, selectOldKernel } from '../../simulator/bad-updates.ts';
 import { installSiteCheck } from '../../simulator/model-site-checks.ts';
 import { changeStagedPackages } from '../../simulator/model-updates.ts';
 import { type Simulation, type SimulationOptions, simulate } from '../../simulator/simulation.ts';
@@ -22,7 +23,7 @@ const withoutSsh = new WeakSet<SimulatedMember>();
 
 /** Each member has one instance on shared storage and one on its own disk. */
 export function createHosts(
-  { seed, size, series, hasHealing, yieldsToOldLeader, hosts = {} }: Story,
+  { seed, size, series, hasHealing, yieldsToOldLeader, hosts = {}, badUpdate }: Story,
   builds: SimulationOptions = {},
 ): Simulation {
   const product = { incus: { packaging: 'deb-incus' }, '5.21.5': { pair: 'fixed' } }[series] ?? { series };
@@ -42,17 +43,20 @@ export function createHosts(
     INSERT INTO storage_pools_nodes (storage_pool_id, node_id, state) SELECT 2, id, 1 FROM nodes`);
   if (hasHealing) simulation.sql(`INSERT INTO config (key, value) VALUES ('cluster.healing_threshold', '60')`);
   for (const [name, setup] of Object.entries(hosts)) setUpHost(simulation, simulation.member(name), setup);
+  if (badUpdate !== undefined)
+    for (const member of simulation.world.state.members) addBadUpdate(simulation.world, member, badUpdate);
   simulation.advanceSeconds(60);
   return simulation;
 }
 
 function setUpHost(simulation: Simulation, member: SimulatedMember, setup: HostSetup): void {
-  const { updates, isRebootRequired, nextApt, siteChecks } = setup;
+  const { updates, isRebootRequired, nextApt, siteChecks, bootsOldKernel } = setup;
   offerPackages(
     member,
     updates.flatMap((group) => UPDATES[group]),
   );
   member.faults.nextApt = nextApt;
+  if (bootsOldKernel) selectOldKernel(member);
   if (isRebootRequired) injectFault(simulation, member, 'reboot required');
   for (const name of siteChecks === undefined ? [] : SITE_CHECK_NAMES)
     installSiteCheck(simulation.world, member, name, { durationS: SLOW_STEP_S, failsOnce: name === siteChecks });

@@ -3,12 +3,13 @@ import type { RemediationStepData, StatusData } from '../../../src/json/data.ts'
 import type { RenderedMessage } from '../../../src/ports/chat.ts';
 import { isPoweredOff } from '../../../src/simulator/model/network.ts';
 import type { SimulatedMember } from '../../../src/simulator/model/types.ts';
+import { goBack, runsBadUpdate } from '../../simulator/bad-updates.ts';
 import { peekLog } from '../../simulator/model-readers.ts';
 import { REINSTALLATION, runCommand } from '../../simulator/model-shell.ts';
 import type { Simulation } from '../../simulator/simulation.ts';
 import { judgeHeadline } from './card-truth.ts';
 import { type AdviceTruth, findData, findLastChoice, listRequests, readCodeBlocks } from './advice-truth.ts';
-import { hasSsh } from './hosts.ts';
+import { hasSsh, injectFault } from './hosts.ts';
 import type { Service } from './service.ts';
 import { FENCE, type Truth } from './truth.ts';
 import { demand, Violation } from './violation.ts';
@@ -57,6 +58,8 @@ export class Operator {
   /** The shell commands that the last `status` showed first, until they are run. */
   #unpasted: RemediationStepData['commands'] = [];
   readonly #retried = new Set<string>();
+  /** The actions that were advised for a host with a bad update. */
+  readonly #tried = new Set<string>();
   /** Each run's type with the states that it was seen in, and the kinds of findings. */
   readonly seen = new Set<string>();
 
@@ -166,6 +169,19 @@ export class Operator {
     await this.#proceed(Infinity);
   }
 
+  async goBack(how: 'removal' | 'boot menu'): Promise<void> {
+    const simulation = this.#simulation;
+    for (const member of simulation.world.state.members.filter((one) => runsBadUpdate(one) && hasSsh(one))) {
+      this.#log(`${member.name} goes back by hand (${how})`);
+      this.seen.add('harm: the operator goes back');
+      this.#truth.noteFault();
+      goBack(simulation.world, member, how);
+      injectFault(simulation, member, 'power loss');
+      injectFault(simulation, member, 'return');
+      await this.#service.wait(60);
+    }
+  }
+
   /** Retries a paused run, or types one of the commands on the card of a run that has ended. */
   async followCard(choice: number, steps: number): Promise<void> {
     await this.#proceed(0);
@@ -245,11 +261,24 @@ export class Operator {
     this.#unpasted = [];
     if (step === undefined) return 'healthy';
     this.#log(`  now: ${step.title}${step.manual && step.action !== 'reach-host' ? `. ${step.instructions}` : ''}`);
+    if (this.#hasFailedToHelp(step)) {
+      await this.goBack('removal');
+      return null;
+    }
     const isByHand = usesShell && !step.manual && listShellCommands(step).length > 0;
     if (isByHand || offered === undefined) return this.#doByHand(step);
     const refusal = await this.request(offered, steps);
     if (refusal.length > 0) await this.#service.wait(30);
     return refusal.find((code) => DECISIONS.has(code)) ?? null;
+  }
+
+  /** Whether the step is about a host that runs a bad update, and was already done once. */
+  #hasFailedToHelp({ action, members }: RemediationStepData): boolean {
+    if (!this.#simulation.world.state.members.some((one) => members.includes(one.name) && runsBadUpdate(one)))
+      return false;
+    const wasTried = this.#tried.has(action);
+    this.#tried.add(action);
+    return wasTried;
   }
 
   /** If Lockstep cannot tell which copy of an instance the cluster uses, the operator keeps the first. */
@@ -263,6 +292,12 @@ export class Operator {
     const { action, members: names, manual, findings } = step;
     const simulation = this.#simulation;
     const members = names.map((name) => simulation.member(name));
+    if (findings.includes('update-failed')) {
+      if (!members.some(runsBadUpdate)) return 'update held back';
+      await this.goBack('removal');
+      return null;
+    }
+    if (findings.includes('reboot-unsafe') && step.commands.length === 0) return 'update held back';
     const isChoice = manual && findings.includes('instance-duplicated');
     const commands = listShellCommands(step);
     for (const { member: name, command } of isChoice ? commands.toReversed() : commands) {

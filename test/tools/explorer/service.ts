@@ -11,6 +11,7 @@ import { LXD_STEP_CATALOG } from '../../../src/engine/step-catalog.ts';
 import { releaseTable as releases } from '../../../src/lxd/data/index.ts';
 import type { ChatPort, RenderedMessage } from '../../../src/ports/chat.ts';
 import type { ExecOutcome, ExecRequest } from '../../../src/ports/transport.ts';
+import { getPackages } from '../../../src/simulator/model/packages.ts';
 import type { SimulatedMember } from '../../../src/simulator/model/types.ts';
 import { probeModel } from '../../simulator/model-probe.ts';
 import { readMaintenanceFacts, readRaftLog, readRemovalFacts } from '../../simulator/model-readers.ts';
@@ -131,6 +132,11 @@ export function startService(simulation: Simulation, truth: Truth, { watchEveryS
               removal: err('timed out'),
             })
           : readEach(names, (one) => ({ facts: ok(readMaintenanceFacts(world, one)) }), { facts: err('timed out') }),
+      async readPackages(_cluster, name) {
+        const member = simulation.member(name);
+        const versions = Object.entries(getPackages(member).installed).map(([key, { version }]) => [key, version]);
+        return hasSsh(member) ? ok(new Map(versions)) : err('timed out');
+      },
     },
   };
   /** An explanation has a section for each finding, and two of them can end in the same sentence. */

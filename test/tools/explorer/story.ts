@@ -4,6 +4,7 @@ import { inspect, isDeepStrictEqual } from 'node:util';
 import type { SiteCheckName } from '../../../src/domain/observation/maintenance-facts.ts';
 import type { AptFault } from '../../../src/simulator/model/types.ts';
 import type { UPDATES } from '../../../src/simulator/update-scenarios.ts';
+import { type BadUpdate, HARMS } from '../../simulator/bad-updates.ts';
 
 const HOST_FAULTS = ['partition', 'firewall', 'ssh lost', 'hang', 'crash', 'damaged log', 'full disk'] as const;
 export type HostFault =
@@ -20,6 +21,8 @@ export interface HostSetup {
   readonly updates: readonly (keyof typeof UPDATES)[];
   readonly isRebootRequired?: boolean;
   readonly nextApt?: AptFault;
+  /** Its boot loader's default is the kernel that it runs now. */
+  readonly bootsOldKernel?: boolean;
   /** The host has both checks, and the named one fails its first call. */
   readonly siteChecks?: 'pass' | SiteCheckName;
 }
@@ -63,6 +66,8 @@ export type Action =
   | { readonly kind: 'follow card'; readonly choice: number; readonly steps: number }
   | { readonly kind: 'request'; readonly line: string; readonly steps: number }
   | { readonly kind: 'interruption'; readonly how: (typeof INTERRUPTIONS)[number] }
+  /** On each host that runs the bad update, the operator removes it or only selects the old kernel, and reboots. */
+  | { readonly kind: 'go back'; readonly how: 'removal' | 'boot menu' }
   | { readonly kind: 'abort' | 'kill Lockstep' | 'read status' | 'paste late' };
 
 export interface Story {
@@ -81,6 +86,8 @@ export interface Story {
   readonly users?: Workload;
   /** A host that is not listed has no updates and no site checks. */
   readonly hosts?: Readonly<Record<string, HostSetup>>;
+  /** Every host is offered it, or has it. */
+  readonly badUpdate?: BadUpdate;
   readonly actions: readonly Action[];
 }
 
@@ -104,8 +111,8 @@ export function createRandom(seed: number | string): (below: number) => number {
 type Genre = 'mixed' | 'aftermath';
 
 /**
- * Adds users to the story of this seed. Every fifth one is about the hosts' updates, and half of the others have planned
- * work before their first action.
+ * Adds users to the story of this seed. Of five stories, one is about the hosts' updates and one about a bad update. Half
+ * of the others have planned work before their first action.
  */
 export function createStory(seed: number): Story {
   const story = createIdleStory(seed);
@@ -113,6 +120,7 @@ export function createStory(seed: number): Story {
   const pick = <T>(values: readonly T[]): T => values[random(values.length)];
   const users: Workload = { load: pick(['light', 'light', 'never idle']), shutdownTimeoutMin: pick([5, 5, 1, 0]) };
   if (seed % 5 === 0) return { ...createUpdateStory(story), users };
+  if (seed % 5 === 3) return { ...createBadUpdateStory(story), users };
   const restart = { kind: 'planned work', line: 'restart prod', approvalS: pick([0, 20, 120]) } as const;
   const reboot = { ...restart, line: 'reboot prod --include-new-instances' };
   const fault = {
@@ -161,6 +169,51 @@ function createUpdateStory(story: Story): Story {
     neverReturning: [],
     hosts: Object.fromEntries(names.map((name) => [name, createHost()])),
     actions: [request(), ...Array.from({ length: 1 + random(4) }, disturb).flat()],
+  };
+}
+
+/** Replaces the story's actions with a run that meets a bad update, and an operator who tries to get past it. */
+function createBadUpdateStory(story: Story): Story {
+  const random = createRandom(`bad update ${story.seed}`);
+  const pick = <T>(values: readonly T[]): T => values[random(values.length)];
+  const names = Array.from({ length: story.size }, (_, index) => `m${index + 1}`);
+  const badUpdate: BadUpdate = {
+    carrier: pick(['kernel', 'library']),
+    harm: pick(HARMS),
+    isInstalled: random(3) === 0,
+  };
+  const createHost = (): HostSetup => ({ updates: pick([[], ['withoutReboot']]), bootsOldKernel: random(6) === 0 });
+  const steps = (): number => pick([Infinity, Infinity, 1 + random(12)]);
+  const request = (line: string): Action => ({ kind: 'request', line, steps: steps() });
+  const reboot = (line: string): Action => request(`${line} --include-new-instances`);
+  const first = badUpdate.isInstalled ? 'reboot prod --needed' : 'update-hosts prod';
+  const retry = (): Action => ({ kind: 'follow card', choice: 0, steps: steps() });
+  const goBack = (): Action => ({ kind: 'go back', how: pick(['removal', 'boot menu']) });
+  const powerCycle = (member: string): readonly Action[] =>
+    (['power loss', 'return'] as const).map((fault) => ({ kind: 'fault', fault, members: [member], waitS: 30 }));
+  const reactions: readonly ((member: string) => readonly Action[])[] = [
+    () => [retry()],
+    () => [goBack(), retry()],
+    () => [{ kind: 'abort' }, goBack(), reboot(first)],
+    () => [{ kind: 'abort' }, { kind: 'follow status', usesShell: random(2) === 0, steps: steps() }],
+    (member) => [
+      { kind: 'abort' },
+      reboot(pick([first, 'reboot prod', `reboot prod ${member}`, `update-hosts prod ${member}`])),
+    ],
+    (member) => [{ kind: 'abort' }, request(pick(['restart prod', `restore prod ${member}`]))],
+    () => [{ kind: 'interruption', how: pick(INTERRUPTIONS) }, retry()],
+  ];
+  const byHand = badUpdate.isInstalled && random(4) === 0 ? powerCycle(pick(names)) : [];
+  return {
+    ...story,
+    neverReturning: [],
+    hosts: Object.fromEntries(names.map((name) => [name, createHost()])),
+    badUpdate,
+    actions: [
+      ...byHand,
+      reboot(first),
+      ...Array.from({ length: 1 + random(3) }, () => pick(reactions)(pick(names))).flat(),
+    ],
   };
 }
 

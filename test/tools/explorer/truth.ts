@@ -11,12 +11,14 @@ import { listNodeRows } from '../../../src/simulator/model/tables.ts';
 import type { RaftLog, SimulatedMember } from '../../../src/simulator/model/types.ts';
 import { getGroup, getPaths } from '../../../src/simulator/model/world.ts';
 import { setConfig } from '../../../src/simulator/tools/cluster-api.ts';
+import type { BadUpdate } from '../../simulator/bad-updates.ts';
 import { createContext } from '../../simulator/model-probe.ts';
 import { peekLog, servesDatabase } from '../../simulator/model-readers.ts';
 import type { Simulation } from '../../simulator/simulation.ts';
 import { hasSsh, isNoticeable } from './hosts.ts';
 import type { RunState } from '../../../src/domain/run/run.ts';
 import type { Incident } from '../../../src/domain/incident/incident.ts';
+import { HarmTruth } from './harm-truth.ts';
 import { HostTruth } from './host-truth.ts';
 import type { Users } from './users.ts';
 import { demand } from './violation.ts';
@@ -80,12 +82,14 @@ export class Truth {
   /** When the newest run was approved, if it evacuates members. */
   #evacuatesSince = Infinity;
   readonly hosts: HostTruth;
+  readonly harm: HarmTruth;
 
-  constructor(simulation: Simulation, log: (line: string) => void, users: Users) {
+  constructor(simulation: Simulation, log: (line: string) => void, users: Users, badUpdate?: BadUpdate) {
     this.#simulation = simulation;
     this.#log = log;
     this.#users = users;
     this.hosts = new HostTruth(simulation);
+    this.harm = new HarmTruth(simulation, badUpdate);
   }
 
   get #world() {
@@ -148,6 +152,7 @@ export class Truth {
     }
     const hadCopy = ['reset-database', 'replace-raft-log'].includes(command) && this.#hasCopy();
     this.hosts.checkStep(member, call);
+    this.harm.noteStep(member, command);
     const outcome = await send();
     this.#log(`    ${command} on ${member.name}: ${outcome.stdout.toString().trim().split('status=')[1]}`);
     if (outcome.code !== 0) return outcome;
@@ -214,7 +219,11 @@ export class Truth {
     );
     const duplicates = running.filter((name, index) => running.indexOf(name) !== index);
     const impacts = state.members.flatMap((member) => member.impact.splice(0).map(({ event }) => ({ member, event })));
-    for (const { member, event } of impacts) this.hosts.noteImpact(member, event);
+    for (const { member, event } of impacts) {
+      this.hosts.noteImpact(member, event);
+      this.harm.noteImpact(member, event);
+    }
+    this.harm.check();
     const healed = impacts.filter(({ event }) => event === 'healed').map(({ member }) => member);
     for (const { name } of healed) this.#log(`LXD heals ${name}`);
     // Healing a member that is really down is what the administrator has asked LXD to do.
