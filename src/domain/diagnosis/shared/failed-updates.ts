@@ -121,8 +121,11 @@ export function hasRecovered(observation: ClusterObservation, { member, update, 
   const { pools, networks, instances, nodes } = host.facts;
   if (pools == null || networks == null || findFault(observation, host) !== null) return false;
   const running = instances?.running.map(({ name }) => name) ?? [];
-  if (fault.kind !== 'step') return fault.kind === 'resources' || fault.names.some((name) => running.includes(name));
-  if (fault.step === 'reboot' || fault.step === 'await-online') return true;
+  // After another boot, `findFault` takes these for an older problem.
+  const unavailable = listUnavailable(host.facts);
+  if (fault.kind === 'resources') return !fault.names.some((name) => unavailable.includes(name));
+  if (fault.kind !== 'step') return fault.names.some((name) => running.includes(name));
+  if (fault.step === 'reboot' || fault.step === 'await-online') return unavailable.length === 0;
   const isAboutInstances = fault.step === 'restore' || fault.step === 'settle';
   return isAboutInstances && findLiveRow(nodes, member)?.state === 'created' && running.length > 0;
 }
