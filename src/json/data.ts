@@ -243,6 +243,7 @@ const okToStop = z.strictObject({
         'packages-unfinished',
         'initrd-missing',
         'kernel-failed',
+        'packages-failed',
         'frozen',
         'no-space',
       ]),

@@ -6,6 +6,7 @@ import { formatReported, inflect, listTruncated } from './grammar.ts';
 
 export function formatUpdate(update: Update): string {
   if (update.kind === 'kernel') return `kernel ${update.kernel}`;
+  if (update.packages.length === 0) return 'the packages that waited for its reboot';
   return listTruncated(update.packages.map(({ name, version }) => `${name} ${version}`));
 }
 

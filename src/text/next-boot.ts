@@ -23,6 +23,8 @@ export function formatBootHazard(member: string, hazard: BootHazard): string {
       return `dpkg has not finished installing ${listTruncated(hazard.packages)} on ${member}, so the host may not boot.`;
     case 'kernel-failed':
       return `${member} would boot kernel ${hazard.kernel}, which failed on ${formatFailedHost(hazard.failure)}.`;
+    case 'packages-failed':
+      return `A reboot of ${member} would load updated packages, and the same ones may have failed on ${formatFailedHost(hazard.failure)}.`;
     case 'initrd-missing':
       return `Kernel ${hazard.kernel} on ${member} has a missing or empty initrd, so the host may not boot.`;
     case 'zfs-tools-missing':
@@ -61,6 +63,10 @@ export function listBootRepairs(member: string, hazard: BootHazard): readonly [B
     }
     case 'kernel-failed':
       return [buildKernelRemoval(member, hazard.kernel)];
+    case 'packages-failed': {
+      const text = `Find the package at fault in /var/log/apt/history.log on ${hazard.failure.member}, and install a working version of it on ${member}`;
+      return [{ text, commands: [] }];
+    }
     case 'initrd-missing':
       return [
         {

@@ -130,6 +130,7 @@ export function formatStopBlocker(member: string, blocker: StopBlocker, pkg: Pac
     case 'zfs-tools-missing':
       return `${formatBootHazard(member, blocker)} ${formatBootRepair(member, blocker, pkg)}`;
     case 'kernel-failed':
+    case 'packages-failed':
       return `${formatBootHazard(member, blocker)} ${formatUpdateAcceptance(blocker.failure)}`;
     case 'zfs-module-missing':
       return (

@@ -24,6 +24,7 @@ import { formatClockDistance, nameInstances } from '../shared/phrases.ts';
 const BOOT_HAZARD_DETAILS: Readonly<Record<BootHazard['kind'], string>> = {
   'packages-unfinished': 'a package installation is unfinished',
   'kernel-failed': 'another host has failed with the next kernel',
+  'packages-failed': 'another host has failed after its reboot',
   'initrd-missing': 'its next kernel has no initrd',
   'zfs-tools-missing': 'the snap has no ZFS tools for its next kernel',
 };
@@ -147,7 +148,7 @@ export const HOST_ADVICE: AdviceTable<keyof HostParams> = {
       details: BOOT_HAZARD_DETAILS[says.kind],
       cause: joinSentences(
         formatBootHazard(listTruncated(members), says),
-        says.kind === 'kernel-failed' ? formatUpdateAcceptance(says.failure) : null,
+        'failure' in says ? formatUpdateAcceptance(says.failure) : null,
       ),
     }),
     steps: ({ members, names, says }) => {

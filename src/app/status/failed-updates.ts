@@ -27,6 +27,7 @@ const RECORD = z.object({
       from: TEXT,
       to: TEXT,
       aptStamp: TEXT.nullable(),
+      wasDue: z.boolean(),
     }),
   ),
   failures: lenientArray(
@@ -41,6 +42,7 @@ const RECORD = z.object({
           packages: PACKAGES,
           aptStamp: TEXT.nullable(),
           wasRebooted: z.boolean(),
+          wasDue: z.boolean().optional(),
         }),
       ]),
       fault: z.discriminatedUnion('kind', [

@@ -38,6 +38,7 @@ const EXPLAINED_BY_STATUS: readonly StopBlocker['kind'][] = [
   'half-upgraded',
   'zfs-tools-missing',
   'kernel-failed',
+  'packages-failed',
 ];
 
 export function okToStopData({ cluster, scope, assessment, needsReboot }: OkToStopView, pkg: Packaging): OkToStopData {

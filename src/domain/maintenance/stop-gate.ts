@@ -52,6 +52,7 @@ const BLOCKER_CHECKS: Record<Exclude<StopBlocker, { instances: unknown } | { kin
   'packages-unfinished': 'host',
   'initrd-missing': 'host',
   'kernel-failed': 'host',
+  'packages-failed': 'host',
   'zfs-module-missing': 'host',
   'zfs-tools-missing': 'host',
   'pool-failed': 'instances',

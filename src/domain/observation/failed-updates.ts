@@ -16,6 +16,8 @@ export type Update =
       readonly packages: readonly PackageVersion[];
       readonly aptStamp: string | null;
       readonly wasRebooted: boolean;
+      /** The reboot was due before the run, so it has also loaded packages whose names are unknown. */
+      readonly wasDue?: boolean | undefined;
     };
 
 export type UpdateFault =

@@ -6,13 +6,13 @@
  */
 import type { MemberName } from '../common/ids.ts';
 import { findPendingKernel, isNewerKernel, listNextKernels } from '../diagnosis/facts/kernels.ts';
-import { findFailedKernels, hasRecovered } from '../diagnosis/shared/failed-updates.ts';
-import { type FailedUpdate, getUpdateSubject } from '../observation/failed-updates.ts';
+import { findFailedKernels, hasRecovered, isRebootDue } from '../diagnosis/shared/failed-updates.ts';
+import { type FailedUpdate, getUpdateSubject, type Update } from '../observation/failed-updates.ts';
 import type { ClusterObservation, MemberFacts } from '../observation/observation.ts';
 import { isKernelPackage, type StagedPackage } from '../plan/operations/host-updates.ts';
 import { getSubject } from './host-progress.ts';
 import { isEnded, type Run } from './run.ts';
-import { listRunSteps, mayHaveRun, type RunStep } from './steps.ts';
+import { listAffectedMembers, listRunSteps, mayHaveRun, type RunStep } from './steps.ts';
 
 /** A host as it was before a run rebooted it, or found no reboot due. It is kept until the host's steps or the run have ended. */
 interface Reboot {
@@ -23,6 +23,8 @@ interface Reboot {
   readonly from: string;
   readonly to: string;
   readonly aptStamp: string | null;
+  /** Whether a reboot was due before the run installed anything there. */
+  readonly wasDue: boolean;
 }
 
 export interface FailedUpdatesRecord {
@@ -64,12 +66,12 @@ export function advanceFailedUpdates(
   };
 }
 
-function listTrials(reboots: readonly Reboot[], { members }: ClusterObservation, run: Run): readonly Trial[] {
+function listTrials(reboots: readonly Reboot[], observation: ClusterObservation, run: Run): readonly Trial[] {
   if (reboots.length === 0 && isEnded(run.state)) return [];
   const all = listRunSteps(run);
   const { details } = run.plan.operation ?? {};
   const updates = details !== undefined && 'updates' in details ? details.updates : [];
-  return members.flatMap((host) => {
+  return observation.members.flatMap((host) => {
     const { member, facts } = host;
     const steps = listJudgingSteps(all, member);
     const [first] = steps;
@@ -80,7 +82,17 @@ function listTrials(reboots: readonly Reboot[], { members }: ClusterObservation,
     if (isAhead && facts?.kernels !== undefined) {
       const from = facts.kernels.running;
       const to = findPendingKernel(host)?.version ?? from;
-      reboot = { run: run.id, member, bootId: facts.bootId ?? null, from, to, aptStamp: facts.aptStamp ?? null };
+      const isUpdated = listAffectedMembers(run, 'install-updates').includes(member);
+      const wasDue = isUpdated ? reboot?.wasDue === true : isRebootDue(observation, host);
+      reboot = {
+        run: run.id,
+        member,
+        bootId: facts.bootId ?? null,
+        from,
+        to,
+        aptStamp: facts.aptStamp ?? null,
+        wasDue,
+      };
     }
     if (reboot === undefined) return [];
     // The boot loader may have chosen another kernel.
@@ -118,7 +130,7 @@ function hasFailed({ call, record }: RunStep): boolean {
 }
 
 function findFailure(trial: Trial, { cluster, endedAt: at }: ClusterObservation): FailedUpdate | null {
-  const { run, member, from, to, aptStamp, steps, facts } = trial;
+  const { run, member, from, to, aptStamp, wasDue, steps, facts } = trial;
   const step = steps.find(hasFailed);
   const wasRebooted = hasReboot(steps);
   if (step === undefined || (wasRebooted && facts?.bootId === trial.bootId)) return null;
@@ -128,8 +140,8 @@ function findFailure(trial: Trial, { cluster, endedAt: at }: ClusterObservation)
   const packages = trial.packages
     .filter((each) => !isKernelPackage(each))
     .map(({ name, version }) => ({ name, version }));
-  if (packages.length === 0) return null;
-  return { ...failure, update: { kind: 'packages', run, packages, aptStamp, wasRebooted } };
+  if (packages.length === 0 && !wasDue) return null;
+  return { ...failure, update: { kind: 'packages', run, packages, aptStamp, wasRebooted, wasDue } };
 }
 
 /** Whether the step has failed again since the host went back, which points to the other packages. */
@@ -163,6 +175,8 @@ function subtractProven(failure: FailedUpdate, trial: Trial): FailedUpdate | nul
   if (steps.some(({ record }) => record.takenBy !== undefined)) return failure;
   if (update.kind === 'packages') {
     if (facts?.aptStamp !== aptStamp || (update.wasRebooted && !hasReboot(steps))) return failure;
+    // Only the first reboot is compared with the host as it was without the unknown packages.
+    if (update.wasDue === true && trial.run !== update.run) return failure;
     const untried = update.packages.filter(({ name }) => !packages.some((tried) => tried.name === name));
     return untried.length === 0 ? null : { ...failure, update: { ...update, packages: untried } };
   }

@@ -197,22 +197,23 @@ function readLxcfs({ member, subject }: KnownProblem, { probed }: Readings): Pro
   return clearedIf(container === undefined || !usesLxcfs(container) || container.lxcfs !== undefined);
 }
 
-/** The hosts that would boot the same failed kernel share a finding. */
+/** The hosts that would boot the same failed update share a finding. */
 export function checkNextBoot({ reached, observation: cluster }: DiagnosisContext): readonly Finding[] {
   const unsafe = reached.flatMap((node) => {
     const says = assessNextBoot(cluster, node.observation);
     return isBootHazard(says) ? [{ ...node, says }] : [];
   });
-  return groupBy(unsafe, ({ member, says }) => (says.kind === 'kernel-failed' ? says.kernel : member)).flatMap(
-    (group) =>
-      group[0] === undefined
-        ? []
-        : reportIfAny(group, {
-            kind: 'reboot-unsafe',
-            says: group[0].says,
-            severity: 'warning',
-            evidence: group.flatMap(listKernelEvidence),
-          }),
+  return groupBy(unsafe, ({ member, says }) =>
+    'failure' in says ? getUpdateSubject(says.failure.update) : member,
+  ).flatMap((group) =>
+    group[0] === undefined
+      ? []
+      : reportIfAny(group, {
+          kind: 'reboot-unsafe',
+          says: group[0].says,
+          severity: 'warning',
+          evidence: group.flatMap(listKernelEvidence),
+        }),
   );
 }
 

@@ -2,6 +2,7 @@
 import { findLiveRow, hasLiveRead } from '../../cluster/freshness.ts';
 import { createStateReader } from '../../cluster/instance-state.ts';
 import { MAX_LISTED_INSTANCES, toProcessName } from '../../cluster/instances.ts';
+import { listOutdatedServices } from '../../cluster/update-readings.ts';
 import { toSingleLine } from '../../common/truncate.ts';
 import {
   type FailedUpdate,
@@ -12,6 +13,7 @@ import {
 import { findKnownProblem, type KnownProblems } from '../../observation/known-problems.ts';
 import type { ClusterObservation, MemberFacts, MemberObservation } from '../../observation/observation.ts';
 import { compareVersions, isNewerKernel } from '../facts/kernels.ts';
+import { needsReboot } from './reboot-need.ts';
 import { getResourceKey } from './unavailable-resources.ts';
 
 type SeenFault = Exclude<UpdateFault, { readonly kind: 'step' }>;
@@ -39,6 +41,10 @@ export function isAccepted({ update, at }: FailedUpdate, known: KnownProblems | 
 /** The host that has failed may try the update again. */
 export function isHeldFrom(failure: FailedUpdate, { cluster }: ClusterObservation, member: string): boolean {
   return failure.cluster !== cluster || failure.member !== member;
+}
+
+export function isRebootDue(cluster: ClusterObservation, host: MemberObservation): boolean {
+  return needsReboot(host, listOutdatedServices(cluster, host)) === true;
 }
 
 /** Finds the kernels with which no member works, while a member with an older one shows no such fault. */

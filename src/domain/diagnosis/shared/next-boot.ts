@@ -4,7 +4,7 @@ import type { Kernels } from '../../observation/boot-facts.ts';
 import type { ClusterObservation, MemberObservation } from '../../observation/observation.ts';
 import { hasZfsTools, toZfsSeries } from '../../observation/zfs-tools.ts';
 import { listNextKernels } from '../facts/kernels.ts';
-import { isHeldFrom, listHeldUpdates } from './failed-updates.ts';
+import { isHeldFrom, isRebootDue, listHeldUpdates } from './failed-updates.ts';
 
 /** `installing`: apt or dpkg is at work. The others name what could not be read. */
 export type BootDoubt = 'installing' | 'packages' | 'zfs-version' | 'pools';
@@ -28,6 +28,7 @@ export function assessNextBoot(cluster: ClusterObservation, host: MemberObservat
   return (
     checkPackages(host) ??
     checkFailedKernel(cluster, host) ??
+    checkFailedPackages(cluster, host) ??
     checkInitrd(host) ??
     checkZfsTools(host) ?? { kind: 'safe' }
   );
@@ -63,6 +64,14 @@ function checkFailedKernel(cluster: ClusterObservation, host: MemberObservation)
     if (failure !== undefined) return { kind: 'kernel-failed', kernel, failure };
   }
   return null;
+}
+
+/** Updates that were installed outside a run, as by unattended-upgrades, are probably on the other hosts too. */
+function checkFailedPackages(cluster: ClusterObservation, host: MemberObservation): BootOutlook | null {
+  const failure = listHeldUpdates(cluster).find(
+    (held) => held.update.kind === 'packages' && held.update.wasDue === true && isHeldFrom(held, cluster, host.member),
+  );
+  return failure !== undefined && isRebootDue(cluster, host) ? { kind: 'packages-failed', failure } : null;
 }
 
 /** Every kernel that the host may boot counts. The last boot may have passed one over only because it did not start. */

@@ -15,6 +15,8 @@ export type BootHazard =
       readonly includesDaemon: boolean;
     }
   | { readonly kind: 'kernel-failed'; readonly kernel: string; readonly failure: FailedUpdate }
+  /** The host waits for a reboot, as another did that then failed. */
+  | { readonly kind: 'packages-failed'; readonly failure: FailedUpdate }
   | { readonly kind: 'initrd-missing'; readonly kernel: string; readonly isRunning: boolean }
   /** The kernel has ZFS `module`, such as `2.3`, and the snap has tools only for the versions `tools`. */
   | {
