@@ -12,6 +12,7 @@ export function formatUpdate(update: Update): string {
 
 /** Returns a clause, such as `web1 was down after its boot`. */
 export function formatUpdateFault({ fault }: Pick<FailedUpdate, 'fault'>): string {
+  if (fault.kind === 'unchecked') return `run ${fault.run} rebooted it, and did not finish checking it`;
   if (fault.kind === 'step')
     return fault.step === 'reboot'
       ? `it did not come back from its reboot in run ${fault.run}`
@@ -21,6 +22,10 @@ export function formatUpdateFault({ fault }: Pick<FailedUpdate, 'fault'>): strin
   return kind === 'instances'
     ? `${listTruncated(names.map(toInstanceLabel))} ${were} down after its boot`
     : `${listTruncated(names.map(formatReported))} ${were} unavailable after its boot`;
+}
+
+export function formatVerdict({ fault }: Pick<FailedUpdate, 'fault'>): string {
+  return fault.kind === 'unchecked' ? 'may have failed' : 'failed';
 }
 
 /** Names the host with its cluster, because a cluster that follows another may have a member of the same name. */
@@ -35,5 +40,5 @@ export function formatUpdateAcceptance({ cluster, update }: Pick<FailedUpdate, '
 
 export function formatHeldUpdate(members: readonly string[], failure: FailedUpdate): string {
   const update = formatUpdate(failure.update);
-  return `${listTruncated(members)} would get ${update}, which failed on ${formatFailedHost(failure)}. ${formatUpdateAcceptance(failure)}`;
+  return `${listTruncated(members)} would get ${update}, which ${formatVerdict(failure)} on ${formatFailedHost(failure)}. ${formatUpdateAcceptance(failure)}`;
 }

@@ -3,7 +3,7 @@ import { assertNever } from '../domain/common/assert-never.ts';
 import type { BootDoubt } from '../domain/diagnosis/shared/next-boot.ts';
 import type { BootHazard } from '../domain/finding/kinds/host.ts';
 import type { ShellCommand } from '../domain/remediation/shell-command.ts';
-import { formatFailedHost } from './failed-updates.ts';
+import { formatFailedHost, formatVerdict } from './failed-updates.ts';
 import { listTruncated } from './grammar.ts';
 
 export interface BootRepair {
@@ -22,7 +22,7 @@ export function formatBootHazard(member: string, hazard: BootHazard): string {
     case 'packages-unfinished':
       return `dpkg has not finished installing ${listTruncated(hazard.packages)} on ${member}, so the host may not boot.`;
     case 'kernel-failed':
-      return `${member} would boot kernel ${hazard.kernel}, which failed on ${formatFailedHost(hazard.failure)}.`;
+      return `${member} would boot kernel ${hazard.kernel}, which ${formatVerdict(hazard.failure)} on ${formatFailedHost(hazard.failure)}.`;
     case 'packages-failed':
       return `A reboot of ${member} would load updated packages, and the same ones may have failed on ${formatFailedHost(hazard.failure)}.`;
     case 'initrd-missing':

@@ -163,7 +163,7 @@ export const HOST_ADVICE: AdviceTable<keyof HostParams> = {
   'update-failed': {
     describe: ({ says }) => ({
       name: says.isPresent
-        ? `${says.member} has failed with ${formatUpdate(says.update)}`
+        ? `${says.member} ${says.fault.kind === 'unchecked' ? 'may have' : 'has'} failed with ${formatUpdate(says.update)}`
         : `An update is held back after a failure on ${says.member}`,
       details: says.isPresent ? formatUpdateFault(says) : formatUpdate(says.update),
       cause: joinSentences(
@@ -179,11 +179,13 @@ export const HOST_ADVICE: AdviceTable<keyof HostParams> = {
 function formatFailureContext(says: HostParams['update-failed']): string | null {
   const { member, isPresent, fault, uptimeMs } = says;
   if (!isPresent) return `On ${member}, ${formatUpdateFault(says)}.`;
-  if (fault.kind === 'step' || uptimeMs === undefined) return null;
+  if ('run' in fault || uptimeMs === undefined) return null;
   return `${member} booted this kernel ${formatElapsed(uptimeMs)} ago, and no member works with it.`;
 }
 
-function draftGoingBack(members: Members, { member, update }: FailedUpdate): StepDraft {
+function draftGoingBack(members: Members, { member, update, fault }: FailedUpdate): StepDraft {
+  if (fault.kind === 'unchecked')
+    return draftManual('investigate', members, `Check the instances on ${member}, and accept the update if they work`);
   if (update.kind === 'packages')
     return draftManual(
       'investigate',

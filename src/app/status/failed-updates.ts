@@ -47,6 +47,7 @@ const RECORD = z.object({
       ]),
       fault: z.discriminatedUnion('kind', [
         z.object({ kind: z.literal('step'), run: TEXT, step: TEXT }),
+        z.object({ kind: z.literal('unchecked'), run: TEXT }),
         z.object({ kind: z.enum(['instances', 'resources']), names: z.array(TEXT) }),
       ]),
       at: z.number(),

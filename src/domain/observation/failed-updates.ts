@@ -23,6 +23,8 @@ export type Update =
 export type UpdateFault =
   /** `step` is the kind of the step that has failed. */
   | { readonly kind: 'step'; readonly run: string; readonly step: string }
+  /** The run ended after the reboot, and before it had checked the host. */
+  | { readonly kind: 'unchecked'; readonly run: string }
   /** The names of the first instances, or of the pools and networks. Untrusted member output. */
   | { readonly kind: 'instances' | 'resources'; readonly names: readonly string[] };
 

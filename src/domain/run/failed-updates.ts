@@ -7,12 +7,12 @@
 import type { MemberName } from '../common/ids.ts';
 import { findPendingKernel, isNewerKernel, listNextKernels } from '../diagnosis/facts/kernels.ts';
 import { findFailedKernels, hasRecovered, isRebootDue } from '../diagnosis/shared/failed-updates.ts';
-import { type FailedUpdate, getUpdateSubject, type Update } from '../observation/failed-updates.ts';
+import { type FailedUpdate, getUpdateSubject, type Update, type UpdateFault } from '../observation/failed-updates.ts';
 import type { ClusterObservation, MemberFacts } from '../observation/observation.ts';
 import { isKernelPackage, type StagedPackage } from '../plan/operations/host-updates.ts';
 import { getSubject } from './host-progress.ts';
 import { isEnded, type Run } from './run.ts';
-import { listAffectedMembers, listRunSteps, mayHaveRun, type RunStep } from './steps.ts';
+import { listAffectedMembers, listRunSteps, mayHaveRun, mayHaveTakenEffect, type RunStep } from './steps.ts';
 
 /** A host as it was before a run rebooted it, or found no reboot due. It is kept until the host's steps or the run have ended. */
 interface Reboot {
@@ -39,6 +39,10 @@ interface Trial extends Reboot {
   readonly facts: MemberFacts | null;
 }
 
+interface RunProgress {
+  readonly isRunOver: boolean;
+}
+
 export function advanceFailedUpdates(
   before: FailedUpdatesRecord,
   observation: ClusterObservation,
@@ -50,7 +54,7 @@ export function advanceFailedUpdates(
   const open = isRunOver ? [] : trials.filter((trial) => !finished.includes(trial));
 
   let { failures } = before;
-  for (const failure of trials.flatMap((trial) => findFailure(trial, observation) ?? []))
+  for (const failure of trials.flatMap((trial) => findFailure(trial, observation, { isRunOver }) ?? []))
     failures = addRunFailure(failures, failure);
   for (const trial of finished) failures = failures.flatMap((failure) => subtractProven(failure, trial) ?? []);
   // The run that has found a fault judges it for as long as it works on that host.
@@ -129,13 +133,26 @@ function hasFailed({ call, record }: RunStep): boolean {
   return record.state === 'failed' && call.kind !== 'reboot' && mayHaveRun(record);
 }
 
-function findFailure(trial: Trial, { cluster, endedAt: at }: ClusterObservation): FailedUpdate | null {
-  const { run, member, from, to, aptStamp, wasDue, steps, facts } = trial;
-  const step = steps.find(hasFailed);
+function findRunFault(trial: Trial, { isRunOver }: RunProgress): UpdateFault | null {
+  const { run, bootId, steps, facts } = trial;
+  const step = steps.find(hasFailed)?.call.kind;
+  if (step !== undefined) return hasReboot(steps) && facts?.bootId === bootId ? null : { kind: 'step', run, step };
+  const isRebooted = steps.some(({ call, record }) => call.kind === 'reboot' && mayHaveTakenEffect(record));
+  const isUnchecked = isRunOver && isRebooted && steps.some(({ record }) => record.state !== 'done');
+  return isUnchecked ? { kind: 'unchecked', run } : null;
+}
+
+function findFailure(
+  trial: Trial,
+  { cluster, endedAt: at }: ClusterObservation,
+  progress: RunProgress,
+): FailedUpdate | null {
+  const { run, member, from, to, aptStamp, wasDue, steps } = trial;
+  const fault = findRunFault(trial, progress);
+  if (fault === null) return null;
   const wasRebooted = hasReboot(steps);
-  if (step === undefined || (wasRebooted && facts?.bootId === trial.bootId)) return null;
-  const failure = { cluster, member, fault: { kind: 'step', run, step: step.call.kind }, at } as const;
-  if (isNewerKernel(to, from) && !hasFailedOnOldKernel(trial, step, at))
+  const failure = { cluster, member, fault, at };
+  if (isNewerKernel(to, from) && !hasFailedOnOldKernel(trial, at))
     return { ...failure, update: { kind: 'kernel', kernel: to, previous: from } };
   const packages = trial.packages
     .filter((each) => !isKernelPackage(each))
@@ -145,9 +162,10 @@ function findFailure(trial: Trial, { cluster, endedAt: at }: ClusterObservation)
 }
 
 /** Whether the step has failed again since the host went back, which points to the other packages. */
-function hasFailedOnOldKernel({ from, facts }: Trial, { call, record }: RunStep, now: number): boolean {
-  if (call.kind === 'reboot' || facts?.kernels?.running !== from) return false;
-  return now - (facts.uptimeMs ?? 0) < (record.endedAt ?? 0);
+function hasFailedOnOldKernel({ from, steps, facts }: Trial, now: number): boolean {
+  const step = steps.find(hasFailed);
+  if (step === undefined || step.call.kind === 'reboot' || facts?.kernels?.running !== from) return false;
+  return now - (facts.uptimeMs ?? 0) < (step.record.endedAt ?? 0);
 }
 
 function isAboutSame({ update }: FailedUpdate): (other: FailedUpdate) => boolean {
@@ -157,12 +175,13 @@ function isAboutSame({ update }: FailedUpdate): (other: FailedUpdate) => boolean
 /** A failure keeps its time, and so its acceptance, unless it is on another host or in another run. */
 function addRunFailure(failures: readonly FailedUpdate[], failure: FailedUpdate): readonly FailedUpdate[] {
   const earlier = failures.find(isAboutSame(failure));
+  if (earlier !== undefined && failure.fault.kind === 'unchecked') return failures;
   const isRepeated = earlier?.member === failure.member && findRun(earlier) === findRun(failure);
   return [...failures.filter((other) => other !== earlier), isRepeated ? { ...failure, at: earlier.at } : failure];
 }
 
 function findRun({ fault }: FailedUpdate): string | null {
-  return fault.kind === 'step' ? fault.run : null;
+  return 'run' in fault ? fault.run : null;
 }
 
 /** These compare a host with how it was before the reboot, so they also pass if it was already broken. */

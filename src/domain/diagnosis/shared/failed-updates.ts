@@ -16,7 +16,7 @@ import { compareVersions, isNewerKernel } from '../facts/kernels.ts';
 import { needsReboot } from './reboot-need.ts';
 import { getResourceKey } from './unavailable-resources.ts';
 
-type SeenFault = Exclude<UpdateFault, { readonly kind: 'step' }>;
+type SeenFault = Exclude<UpdateFault, { readonly run: string }>;
 
 /** Without Lockstep's database, such as for a saved probe, only what the probe itself shows is known. */
 export function listFailedUpdates(observation: ClusterObservation): readonly FailedUpdate[] {
@@ -122,6 +122,8 @@ export function stillHas({ facts }: MemberObservation, update: Update): boolean 
 
 /** Whether the probe shows that the fault has ended on the host that had it, and that still has the update. */
 export function hasRecovered(observation: ClusterObservation, { member, update, fault }: FailedUpdate): boolean {
+  // No probe shows whether the instances still have what they had.
+  if (fault.kind === 'unchecked') return false;
   const host = observation.members.find((each) => each.member === member);
   if (host?.facts == null || !stillHas(host, update) || !isServing(host)) return false;
   const { pools, networks, instances, nodes } = host.facts;
