@@ -23,7 +23,7 @@ export type Update =
 export type UpdateFault =
   /** `step` is the kind of the step that has failed. */
   | { readonly kind: 'step'; readonly run: string; readonly step: string }
-  /** The run ended after the reboot, and before it had checked the host. */
+  /** The run ended, or the host left its new kernel, before the run had checked it. */
   | { readonly kind: 'unchecked'; readonly run: string }
   /** The names of the first instances, or of the pools and networks. Untrusted member output. */
   | { readonly kind: 'instances' | 'resources'; readonly names: readonly string[] };

@@ -133,13 +133,21 @@ function hasFailed({ call, record }: RunStep): boolean {
   return record.state === 'failed' && call.kind !== 'reboot' && mayHaveRun(record);
 }
 
+/** Whether someone has booted the host into another kernel since the run did, so that its later steps judge that one. */
+function hasLeftKernel({ from, to, steps, facts }: Trial): boolean {
+  const note = steps[0]?.record.note;
+  const runsBoot = note?.code === 'answer' ? note.values['boot'] : undefined;
+  if (runsBoot === undefined || facts?.kernels === undefined) return false;
+  return from !== to && facts.bootId !== runsBoot && facts.kernels.running !== to;
+}
+
 function findRunFault(trial: Trial, { isRunOver }: RunProgress): UpdateFault | null {
   const { run, bootId, steps, facts } = trial;
   const step = steps.find(hasFailed)?.call.kind;
   if (step !== undefined) return hasReboot(steps) && facts?.bootId === bootId ? null : { kind: 'step', run, step };
   const isRebooted = steps.some(({ call, record }) => call.kind === 'reboot' && mayHaveTakenEffect(record));
   const isUnchecked = isRunOver && isRebooted && steps.some(({ record }) => record.state !== 'done');
-  return isUnchecked ? { kind: 'unchecked', run } : null;
+  return isUnchecked || hasLeftKernel(trial) ? { kind: 'unchecked', run } : null;
 }
 
 function findFailure(
