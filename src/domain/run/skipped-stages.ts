@@ -2,12 +2,12 @@
  * A stage with `ifRebootDue` runs only if a reboot is due on one of those members. The stages with the same members are
  * decided together, at the gate of the first.
  *
- * Invariant: once one of them is skipped, all are, and once one has begun, none is.
+ * Invariant: once one of them is skipped, all are, and once one has begun a change, none is.
  */
 import type { Plan } from '../plan/plan.ts';
 import type { PlanStage } from '../plan/step.ts';
 import type { Run } from './run.ts';
-import { isSkipped, listStageRecords, mayHaveTakenEffect } from './steps.ts';
+import { getStepKind, isSkipped, listStageRecords, mayHaveTakenEffect } from './steps.ts';
 
 export type StageDecision = 'runs' | 'skipped' | 'undecided';
 
@@ -16,7 +16,10 @@ export function getStageDecision(run: Run, stage: PlanStage): StageDecision {
   const listRecords = (stages: readonly PlanStage[]) => stages.flatMap((each) => listStageRecords(run, each));
   const wider = run.plan.stages.filter((other) => covers(other, stage));
   if (listRecords(wider).some(isSkipped)) return 'skipped';
-  return listRecords(wider.filter((other) => covers(stage, other))).some(mayHaveTakenEffect) ? 'runs' : 'undecided';
+  // A reading of the instances changes nothing, so the next gate may still find that no reboot is due.
+  const records = listRecords(wider.filter((other) => covers(stage, other)));
+  const hasBegun = records.some((record) => getStepKind(record) !== 'record-instances' && mayHaveTakenEffect(record));
+  return hasBegun ? 'runs' : 'undecided';
 }
 
 /** Lists the stages that are skipped together with this one, which includes those of each single member. */
