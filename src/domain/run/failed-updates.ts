@@ -7,7 +7,7 @@
 import type { MemberName } from '../common/ids.ts';
 import { findPendingKernel, isNewerKernel, listNextKernels } from '../diagnosis/facts/kernels.ts';
 import { findFailedKernels, hasRecovered, isRebootDue } from '../diagnosis/shared/failed-updates.ts';
-import { type FailedUpdate, getUpdateSubject, type Update, type UpdateFault } from '../observation/failed-updates.ts';
+import { type FailedUpdate, getUpdateSubject, type UpdateFault } from '../observation/failed-updates.ts';
 import type { ClusterObservation, MemberFacts } from '../observation/observation.ts';
 import { isKernelPackage, type StagedPackage } from '../plan/operations/host-updates.ts';
 import { getSubject } from './host-progress.ts';
