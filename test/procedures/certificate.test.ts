@@ -281,7 +281,7 @@ test.for<[string, readonly State[]]>([
   const values = { fingerprint: NEW.fingerprint, expires: 'Nov~~5~04:40:00~2036~GMT' };
   const result = CERTIFICATE_MESSAGES.result(
     planned.operation,
-    [{ note: { code: 'answer', status: 'done', values } }],
+    { steps: [{ note: { code: 'answer', status: 'done', values } }] },
     SNAP_LXD,
   );
   expect([
