@@ -2,7 +2,7 @@
 # member. snapd numbers unsigned revisions x1, x2 and so on in the order of their installation.
 # shellcheck shell=bash
 REVISIONS=(501 502)
-BASE_PACKAGES=lxd,lxd-client,lxcfs,curl,busybox-static,iproute2,procps,mount
+BASE_PACKAGES=lxd,lxd-client,lxcfs,curl,busybox-static,iproute2,procps,mount,dnsmasq-base,nftables
 BASE_ROOT=$(cache_of lxd-base "$HERE/real/debian-root.sh" <(echo "$BASE_PACKAGES"))
 TEMPLATE=$(cache_of snap-template "$HERE"/real/{debian-root,snap}.sh "$HERE"/real/snap/*/* "$HERE/older.py")
 LAYERS=$TEMPLATE:$MEMBER_ROOT

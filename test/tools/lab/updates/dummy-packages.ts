@@ -18,6 +18,8 @@ export interface KernelOptions {
   readonly bringsHeaders?: boolean;
   /** A module whose build fails. */
   readonly incompatibleModule?: string;
+  /** No container of Debian's packagings starts while the member runs this kernel. */
+  readonly breaksContainers?: boolean;
 }
 
 const VMLINUZ_BYTES = 1024 * 1024;
@@ -72,7 +74,7 @@ export function formatKernelRelease(version: number): string {
 
 /** As on Debian, each kernel has packages of its own, and an update of `linux-image-lab` pulls them in. */
 export function describeKernel(version: number, options: KernelOptions = {}): readonly DummyPackage[] {
-  const { initrdSize = '2M', bringsHeaders = true, incompatibleModule = '' } = options;
+  const { initrdSize = '2M', bringsHeaders = true, incompatibleModule = '', breaksContainers = false } = options;
   const release = formatKernelRelease(version);
   const image = {
     name: `linux-image-${release}`,
@@ -81,6 +83,7 @@ export function describeKernel(version: number, options: KernelOptions = {}): re
     files: {
       [`boot/vmlinuz-${release}`]: 'k'.repeat(VMLINUZ_BYTES),
       [`usr/lib/modules/${release}/initrd-size`]: initrdSize,
+      ...(breaksContainers && { [`usr/lib/modules/${release}/breaks-containers`]: '' }),
       'DEBIAN/postinst': formatScript(`dkms autoinstall -k ${release}`, `update-initramfs -c -k ${release}`),
       'DEBIAN/postrm': formatScript(`rm -f /boot/initrd.img-${release} /lib/modules/${release}/modules.dep`),
     },
@@ -105,4 +108,27 @@ export function describeNotes(version: number): DummyPackage {
 
 export function describeSlowPackage(version: number): DummyPackage {
   return { name: 'lab-slow', version, files: { 'DEBIAN/postinst': readFile('slow-postinst.sh') } };
+}
+
+/** The rules of `lab-firewall`. Docker sets the first, and the second stands for a DHCP server that has ended. */
+export const FIREWALL_RULES = {
+  none: '',
+  forwarding: 'chain forward { type filter hook forward priority 0; policy drop; }',
+  dhcp: 'chain input { type filter hook input priority 0; udp dport 67 drop; }',
+};
+
+/** Its rules are loaded at the next boot, which it asks for. */
+export function describeFirewall(version: number, rules: string = ''): DummyPackage {
+  return {
+    name: 'lab-firewall',
+    version,
+    files: {
+      'usr/share/lab-firewall/rules': `table inet lab {\n${rules}\n}\n`,
+      'usr/lib/systemd/system/lab-firewall.service': readFile('lab-firewall.service'),
+      'DEBIAN/postinst': formatScript(
+        'systemctl enable lab-firewall.service',
+        '[ -z "$2" ] || touch /run/reboot-required',
+      ),
+    },
+  };
 }

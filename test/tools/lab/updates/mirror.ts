@@ -83,8 +83,13 @@ export class Mirror {
     for (const dummy of packages) {
       const earlier = this.#listFiles().filter((file) => file.startsWith(`${dummy.name}_`));
       for (const file of earlier) rmSync(join(this.#dummyDir, file));
-      this.#build(dummy);
     }
+    this.add(...packages);
+  }
+
+  /** Keeps the earlier versions. */
+  add(...packages: readonly DummyPackage[]): void {
+    for (const dummy of packages) this.#build(dummy);
     const records = this.#listFiles().map((file) => this.#formatRecord(file));
     const index = join(this.#dummyDir, 'Packages');
     const earlierMs = statSync(index, { throwIfNoEntry: false })?.mtimeMs ?? 0;

@@ -5,15 +5,18 @@
 import type { Machines } from '../machines.ts';
 import {
   describeBootTools,
+  describeFirewall,
   describeKernel,
   describeModule,
   describeNotes,
   describeSlowPackage,
   type DummyPackage,
+  FIREWALL_RULES,
   formatKernelRelease,
   type KernelOptions,
 } from './dummy-packages.ts';
 import { type Mirror, runOnAll, startMirror } from './mirror.ts';
+import { connectInstances, findClient } from './network.ts';
 
 export const UPDATE_NAMES = [
   'security',
@@ -23,6 +26,10 @@ export const UPDATE_NAMES = [
   'full-boot',
   'failing-dkms',
   'missing-zfs',
+  'harmless',
+  'no-forwarding',
+  'no-dhcp',
+  'no-containers',
 ] as const;
 
 export type UpdateName = (typeof UPDATE_NAMES)[number];
@@ -43,6 +50,10 @@ const OFFERS: Readonly<Record<UpdateName, (lab: Machines, mirror: Mirror) => Pro
   'full-boot': offerKernelForFullBoot,
   'failing-dkms': offerKernelWithFailingBuild,
   'missing-zfs': offerKernelWithoutZfs,
+  harmless: (lab, mirror) => offerFirewall(lab, mirror, 'none'),
+  'no-forwarding': (lab, mirror) => offerFirewall(lab, mirror, 'forwarding'),
+  'no-dhcp': (lab, mirror) => offerFirewall(lab, mirror, 'dhcp'),
+  'no-containers': offerKernelWithoutContainers,
 };
 
 export function isUpdateName(word: string): word is UpdateName {
@@ -80,6 +91,26 @@ async function offerPackage(
   mirror.publish(update);
   await mirror.addSources('lab');
   return `version ${update.version} of ${update.name} is pending`;
+}
+
+/** The mirror keeps the installed version, as Debian's release suite does beside its security suite. */
+async function offerFirewall(lab: Machines, mirror: Mirror, harm: keyof typeof FIREWALL_RULES): Promise<string> {
+  await connectInstances(lab, mirror);
+  const first = describeFirewall(mirror.getNextVersion());
+  if (!(await isInstalled(lab, first.name))) {
+    mirror.publish(first);
+    await mirror.addSources('lab');
+    await mirror.install(first.name);
+  }
+  const update = describeFirewall(mirror.getNextVersion(), FIREWALL_RULES[harm]);
+  mirror.add(update);
+  await mirror.addSources('lab');
+  return `version ${update.version} of ${update.name} is pending, and needs a reboot`;
+}
+
+async function offerKernelWithoutContainers(lab: Machines, mirror: Mirror): Promise<string> {
+  await connectInstances(lab, mirror);
+  return `kernel ${await offerKernel(lab, mirror, { breaksContainers: true })} is pending, and starts no container`;
 }
 
 /** Afterward, the members report that they run this kernel, with ZFS loaded. */
@@ -122,7 +153,7 @@ async function offerKernelWithoutZfs(lab: Machines, mirror: Mirror): Promise<str
 
 /** The snap brings its own ZFS tools, so the stand-ins work only for Debian's packages. */
 async function createZfsPool(lab: Machines): Promise<void> {
-  const client = await lab.must('m1', 'command -v incus || command -v lxc');
+  const client = await findClient(lab);
   if ((await lab.sh('m1', `${client} storage show tank`)).code === 0) return;
   for (const { name } of lab.members)
     await lab.must('m1', `${client} storage create tank zfs source=tank --target ${name} </dev/null`);

@@ -14,3 +14,7 @@ if grep -q /zfs.ko "/lib/modules/$release/modules.dep"; then
   mkdir /sys/module/zfs
   echo 2.3.2 > /sys/module/zfs/version
 fi
+if [ -e "/lib/modules/$release/breaks-containers" ]; then
+  mount -t tmpfs hooks /usr/share/lxc/config/common.conf.d
+  echo 'lxc.hook.pre-start = /bin/false' > /usr/share/lxc/config/common.conf.d/99-lab.conf
+fi
