@@ -150,12 +150,14 @@ export async function awaitGate(context: RunContext, run: Run, step: Step): Prom
 async function findBlockers(
   context: RunContext,
   run: Run,
-  { stage, member }: Step,
+  { stage, member, call }: Step,
   input: StrategyInput,
 ): Promise<readonly Reason[]> {
   const { plan } = run;
   const procedure = readProcedure(plan);
   const added = stage.gate === undefined ? [] : checkStageGate(input, procedure, stage.gate, member);
+  // A reading disturbs no user, and the next gate waits for their work.
+  if (call.kind === 'record-instances') return added.filter((reason) => !isWorkInProgress(reason));
   if (!mayStopOnlineDaemon(stage) || !added.every(isWorkInProgress)) return added;
   const unsafe = checkStopGate(input, procedure, {
     stages: plan.stages.slice(plan.stages.findIndex(({ steps }) => steps[0]?.id === stage.steps[0]?.id)),
