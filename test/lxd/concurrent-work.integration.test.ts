@@ -193,6 +193,20 @@ describeEachPackaging((suite) => {
     });
   });
 
+  test('an instance that the evacuation stops during its restart is started by the restore', () => {
+    const { result } = play({
+      step: EVACUATE,
+      instances: { db: 'here on 103 1', web: 'here on 103 1' },
+      requests: [
+        [
+          `event Restarting db Pending; progress Stopping db; event Restarting db Success; put db here off 102 2
+          progress Stopping web; operation Stopping web; put web here off 102 1`,
+        ],
+      ],
+    });
+    expect(result).toEqual({ status: 'done', stopped: 'db', changed: 'web', changes: ['record db'] });
+  });
+
   test('an instance that starts just before the request, and that the evacuation stops, is named', () => {
     const { result } = play({
       step: EVACUATE,

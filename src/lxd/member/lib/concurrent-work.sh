@@ -125,6 +125,20 @@ record_lost_stops() {
   done
 }
 
+# An evacuation records what it has stopped as running, so that the restore starts it. If its stop overlaps with a user's
+# restart, the instance's stop hook can come last and overwrite that. No operation has stopped such an instance.
+record_own_stops() {
+  case $state_action:$events in evacuate:*' begin '*) ;; *) return 0 ;; esac
+  list_instance_entries || return 1
+  for instance_entry in $instance_entries; do
+    select_instance "$instance_entry"
+    case $events in *" stop:$instance_label "*) continue ;; esac
+    case $instance_place:$instance_power:$events in here:off:*" Stopping:$instance_label "*) ;; *) continue ;; esac
+    read_instance_status || return 1
+    [ "$instance_status" != stopped ] || record_power RUNNING || return 1
+  done
+}
+
 # Incus can move an instance that a user is just starting, and leaves its process on the old member. Sets $stray_labels to
 # such instances, and records them as stopped, so that nothing starts a second copy. An instance looks the same in the
 # middle of a user's restart, so it counts only if it still does after the running operations.

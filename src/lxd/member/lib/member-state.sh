@@ -160,7 +160,7 @@ request_state_change() {
     fail_state_change no-answer
   fi
   if [ "$state_request_status" = 0 ]; then
-    record_lost_stops || fail_state_change no-answer
+    record_lost_stops && record_own_stops || fail_state_change no-answer
     mark_stops_clear
   else
     account_for_stops
