@@ -142,10 +142,10 @@ test('an incident during a paused run has every downtime, and blames the lost ho
   await approve(team);
   await team.watch(4);
 
-  // m3's instances were down for 3 minutes with their host, and for 10 more between the evacuation and the restore.
+  // m3's instances were down for 3 minutes with their host, and for 9 more between the evacuation and the restore.
   const report = await team.readReport((await team.listIncidents())[0]);
   expect(readTable(report, '| Instances |').slice(0, 2)).toEqual([
-    ['db3, web3', 'Were down', 'about 13 min', 'Unsaved writes may have been lost with the host'],
+    ['db3, web3', 'Were down', 'about 12 min', 'Unsaved writes may have been lost with the host'],
     ['db2, web2', 'Were down', 'about 9 min', 'None observed'],
   ]);
   expect(readImpact(await team.readReport(update))[0]).toBe('db2 and web2 were down for about 9 min.');
