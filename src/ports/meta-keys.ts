@@ -39,7 +39,7 @@ export const META_KEYS = {
   declaredDead: (cluster: ClusterName) => `declared-dead:${cluster}`,
   /** The instances that runs stopped before they ended early, and their other undone work. */
   interruptedInstances: (cluster: ClusterName) => `interrupted:${cluster}`,
-  /** The kernels and packages with which a host has failed, and the hosts' state before the open run's reboots. */
+  /** The kernels and packages with which a host has failed, and the boots of the open run's hosts. */
   failedUpdates: (cluster: ClusterName) => `failed-updates:${cluster}`,
   /** The packaging that the last probe found, unless it is the snap. */
   packaging: (cluster: ClusterName) => `packaging:${cluster}`,
@@ -87,8 +87,6 @@ export const META_KEYS = {
   runInstances: (run: RunId) => `run-instances:${run}`,
   /** The network state of a member's instances before the run changed it. */
   instanceReadings: (run: RunId, member: string) => `instance-readings:${run}:${member}`,
-  /** The kernels of the run's hosts before and after their reboots. */
-  runBoots: (run: RunId) => `run-boots:${run}`,
   /** When the run's backups were pruned (ms). */
   backupsPruned: (run: RunId) => `backups-pruned:${run}`,
 } as const;

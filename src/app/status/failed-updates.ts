@@ -1,4 +1,4 @@
-/** Keeps the record of the kernels and packages with which a host has failed, and adds it to every probe. */
+/** Keeps the record of the failed updates and of the open run's reboots, and adds it to every probe. */
 import * as z from 'zod';
 import type { ClusterName } from '../../domain/common/ids.ts';
 import { parseJson } from '../../domain/common/json.ts';
@@ -19,17 +19,23 @@ const TEXT = z.string();
 const PACKAGES = z.array(z.object({ name: TEXT, version: TEXT }));
 
 const RECORD = z.object({
-  reboots: lenientArray(
-    z.object({
+  open: z
+    .object({
       run: TEXT,
-      member: STORED_MEMBER,
-      bootId: TEXT.nullable(),
-      from: TEXT,
-      to: TEXT,
-      aptStamp: TEXT.nullable(),
-      wasDue: z.boolean(),
-    }),
-  ),
+      boots: lenientArray(
+        z.object({
+          member: STORED_MEMBER,
+          bootId: TEXT,
+          before: TEXT,
+          expected: TEXT,
+          booted: TEXT.nullable(),
+          aptStamp: TEXT.nullable(),
+          wasDue: z.boolean(),
+        }),
+      ),
+      finished: lenientArray(STORED_MEMBER),
+    })
+    .nullable(),
   failures: lenientArray(
     z.object({
       cluster: TEXT,
@@ -60,27 +66,27 @@ export async function addFailedUpdates(
   { upgradeAfter }: Pick<ClusterConfig, 'upgradeAfter'>,
   observation: ClusterObservation,
 ): Promise<ClusterObservation> {
-  const own = await withRecordLock(deps.store, observation.cluster, () => updateRecord(deps, observation));
+  const { open, failures } = await withRecordLock(deps.store, observation.cluster, () => updateRecord(deps, observation));
   const inherited = upgradeAfter === undefined ? [] : await loadHeldUpdates(deps, upgradeAfter, observation.endedAt);
-  const failedUpdates = [...own, ...inherited];
-  return failedUpdates.length === 0 ? observation : { ...observation, failedUpdates };
+  const failedUpdates = [...failures, ...inherited];
+  return { ...observation, ...(failedUpdates.length > 0 && { failedUpdates }), ...(open && { boots: open.boots }) };
 }
 
 /** A probe precedes every start and every resumption, so each failed step is seen while it is the latest run's. */
-async function updateRecord({ store, log }: Deps, observation: ClusterObservation): Promise<readonly FailedUpdate[]> {
+async function updateRecord({ store, log }: Deps, observation: ClusterObservation): Promise<FailedUpdatesRecord> {
   const { cluster } = observation;
   const before = await loadFailedUpdates(store, cluster);
   const [run] = await store.listRuns({ cluster, order: 'start', limit: 1 });
   const record = advanceFailedUpdates(before, observation, run);
   const text = JSON.stringify(record);
-  if (store.isReadOnly === true || text === JSON.stringify(before)) return record.failures;
+  if (store.isReadOnly === true || text === JSON.stringify(before)) return record;
   try {
     await store.setMeta(META_KEYS.failedUpdates(cluster), text);
   } catch (error) {
     if (!isTransientStoreError(error)) throw error;
     log.warn('failed to update the record of failed updates', { cluster, code: error.problem.code });
   }
-  return record.failures;
+  return record;
 }
 
 async function loadHeldUpdates({ store }: Deps, cluster: ClusterName, now: number): Promise<readonly FailedUpdate[]> {
@@ -92,5 +98,5 @@ async function loadHeldUpdates({ store }: Deps, cluster: ClusterName, now: numbe
 
 async function loadFailedUpdates(store: Deps['store'], cluster: ClusterName): Promise<FailedUpdatesRecord> {
   const stored = RECORD.safeParse(parseJson(await store.getMeta(META_KEYS.failedUpdates(cluster))));
-  return stored.data ?? { reboots: [], failures: [] };
+  return stored.data ?? { open: null, failures: [] };
 }

@@ -1,9 +1,24 @@
-/** The kernels and packages with which a host has failed. Times are epoch ms. */
+/** The kernels and packages with which a host has failed, and the reboots that try them. Times are epoch ms. */
 import type { MemberName } from '../common/ids.ts';
 
 interface PackageVersion {
   readonly name: string;
   readonly version: string;
+}
+
+/** A host as it was just before a run rebooted it, or found no reboot due, and the kernel that it has booted. */
+export interface HostBoot {
+  readonly member: MemberName;
+  /** The last boot before the run's reboot, and its kernel. */
+  readonly bootId: string;
+  readonly before: string;
+  /** The kernel that was due, or else the running one. */
+  readonly expected: string;
+  /** Null until a probe has followed the reboot. If none saw that boot, it is the expected kernel. */
+  readonly booted: string | null;
+  readonly aptStamp: string | null;
+  /** Whether a reboot was due before the run installed anything there. */
+  readonly wasDue: boolean;
 }
 
 export type Update =

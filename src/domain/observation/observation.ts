@@ -3,7 +3,7 @@
  * parsers in `src/lxd` produce them, and `diagnose` consumes them. Times are epoch ms on Lockstep's clock unless stated
  * otherwise.
  */
-import type { FailedUpdate } from './failed-updates.ts';
+import type { FailedUpdate, HostBoot } from './failed-updates.ts';
 import type { UndoneWork } from './undone-work.ts';
 import type { Kernels, SnapZfsTools, UnfinishedPackages } from './boot-facts.ts';
 import type { ClusterName, MemberName } from '../common/ids.ts';
@@ -764,6 +764,8 @@ export interface ClusterObservation {
   readonly undone?: readonly UndoneWork[];
   /** The updates with which a host has failed, from Lockstep's database. Absent if there are none. */
   readonly failedUpdates?: readonly FailedUpdate[];
+  /** The hosts that the open run reboots, from Lockstep's database. Absent if there are none. */
+  readonly boots?: readonly HostBoot[];
   /** The open problems, from Lockstep's database. Absent if no probe has been recorded. */
   readonly known?: KnownProblems;
   /** The last readings of the hosts' pending updates. Absent if this process does not keep any. */

@@ -1,12 +1,12 @@
 /** What may have harmed a host whose steps fail after its reboot, and the commands that undo it. */
 import type { MemberName } from '../common/ids.ts';
 import { isNewerKernel } from '../diagnosis/facts/kernels.ts';
+import type { HostBoot } from '../observation/failed-updates.ts';
 import type { MemberObservation } from '../observation/observation.ts';
 import { isKernelPackage, type StagedPackage } from '../plan/operations/host-updates.ts';
 import type { ShellCommand } from '../remediation/shell-command.ts';
 import type { RunEvent } from '../timeline/event-payloads.ts';
 import type { KernelChange } from '../timeline/run-details.ts';
-import type { HostBoot } from './host-boots.ts';
 import { getSubject } from './host-progress.ts';
 import { findReversion, listUpdatedPackages } from './reverted-updates.ts';
 import type { Run } from './run.ts';

@@ -40,7 +40,7 @@ import type { RunContext } from '../run-context.ts';
 import { readProcedure } from '../../domain/plan/plan.ts';
 import { getPackaging } from '../../domain/observation/packaging.ts';
 import { updateInstanceRecord } from './stored-instance-record.ts';
-import { checkFinishedHosts, recordBoots } from './updated-hosts.ts';
+import { checkFinishedHosts } from './updated-hosts.ts';
 
 const PROBE_INTERVAL_MS = 1_000;
 /** Most waits end with the next probe, and are worth an edit of the card only if probes take this long. */
@@ -96,7 +96,6 @@ export async function awaitGate(context: RunContext, run: Run, step: Step): Prom
   for (;;) {
     const snapshot = await joinProbe(context, run, step);
     const record = await updateInstanceRecord(deps.store, await journal.read(), snapshot.observation);
-    await recordBoots(context, run, snapshot.observation);
     const now = deps.clock.monotonicMs();
     if (draining.aborted || (await journal.read()).abortRequestedBy !== null) return { kind: 'interrupted' };
     const waitedMs = now - (closedAt ?? now);

@@ -1,12 +1,9 @@
-/** Follows the kernels and packages of the hosts in a rolling reboot, for its gates, its pauses and its result. */
-import * as z from 'zod';
+/** Checks the kernels and packages of the hosts in a rolling reboot, for its gates, its pauses and its result. */
 import { isOnline } from '../../domain/cluster/liveness.ts';
-import { type MemberName, memberNames, requireMemberName } from '../../domain/common/ids.ts';
-import { parseJson } from '../../domain/common/json.ts';
-import { isHostMaintenance } from '../../domain/common/operation-names.ts';
+import { type MemberName, memberNames } from '../../domain/common/ids.ts';
 import { findUnusedKernel } from '../../domain/diagnosis/facts/kernels.ts';
 import type { ClusterObservation } from '../../domain/observation/observation.ts';
-import { advanceBoots, findLostKernel, type HostBoot } from '../../domain/run/host-boots.ts';
+import { findBoot, findLostKernel } from '../../domain/run/host-boots.ts';
 import { listHostProgress } from '../../domain/run/host-progress.ts';
 import { listRevertedPackages, listUpdatedPackages } from '../../domain/run/reverted-updates.ts';
 import type { Run } from '../../domain/run/run.ts';
@@ -17,34 +14,10 @@ import {
   listSuspectedPackages,
 } from '../../domain/run/way-back.ts';
 import type { RunEvent } from '../../domain/timeline/event-payloads.ts';
-import { META_KEYS } from '../../ports/meta-keys.ts';
 import { buildPlannerContext } from '../../procedures/shared/planner-context.ts';
 import { listNotablePackages } from '../../procedures/update-hosts/package-messages.ts';
 import { buildPlanInput, type RunSnapshot } from '../reprobe.ts';
 import type { RunContext } from '../run-context.ts';
-
-const BOOTS = z.array(
-  z.object({
-    member: z.string().transform(requireMemberName),
-    bootId: z.string(),
-    before: z.string(),
-    expected: z.string(),
-    booted: z.string().nullable(),
-  }),
-);
-
-export async function recordBoots(
-  { deps: { store } }: RunContext,
-  run: Run,
-  observation: ClusterObservation,
-): Promise<readonly HostBoot[]> {
-  if (!isHostMaintenance(run.strategy)) return [];
-  const key = META_KEYS.runBoots(run.id);
-  const stored = await store.getMeta(key);
-  const boots = advanceBoots(stored === null ? [] : BOOTS.parse(parseJson(stored)), run, observation);
-  if (JSON.stringify(boots) !== stored) await store.setMeta(key, JSON.stringify(boots));
-  return boots;
-}
 
 /** Returns why the run must not go on: a finished host has lost its update, or cannot show that it has not. */
 export async function checkFinishedHosts(
@@ -62,7 +35,6 @@ async function checkHosts(
   observation: ClusterObservation,
   members: readonly MemberName[],
 ): Promise<readonly RunEvent[]> {
-  const boots = await recordBoots(context, run, observation);
   const hosts = observation.members.filter(({ member, facts }) => members.includes(member) && facts !== null);
   const checks = hosts.map(async (host): Promise<readonly RunEvent[]> => {
     const { member } = host;
@@ -70,7 +42,7 @@ async function checkHosts(
     const current = hasUpdates ? await context.deps.maintenance?.readPackages(context.cluster, member) : undefined;
     if (current?.ok === false) return [{ code: 'packages-unread', member, error: current.error }];
     const packages = current === undefined ? [] : listRevertedPackages(run, member, current.value);
-    const boot = boots.find((each) => each.member === member);
+    const boot = findBoot(run, observation, member);
     const kernel = boot === undefined ? null : findLostKernel(boot, host);
     return kernel === null && packages.length === 0 ? [] : [{ code: 'update-reverted', member, kernel, packages }];
   });
@@ -83,19 +55,15 @@ export async function inspectHosts(context: RunContext, run: Run, snapshot: RunS
   const changed = listHostProgress(run).filter(({ isUpdated, isRebooted }) => isUpdated || isRebooted);
   const checked = await checkHosts(context, run, observation, memberNames(changed));
   const reverted = checked.filter(({ code }) => code === 'update-reverted');
-  return [...reverted, ...(await reportSuspectedUpdate(context, { ...run, explanation: reverted }, snapshot))];
+  return [...reverted, ...reportSuspectedUpdate(context, { ...run, explanation: reverted }, snapshot)];
 }
 
-async function reportSuspectedUpdate(
-  context: RunContext,
-  run: Run,
-  snapshot: RunSnapshot,
-): Promise<readonly RunEvent[]> {
+function reportSuspectedUpdate(context: RunContext, run: Run, snapshot: RunSnapshot): readonly RunEvent[] {
   const failed = findFailedHost(run);
   const host = snapshot.observation.members.find(({ member }) => member === failed);
   if (host === undefined) return [];
   const { member, facts } = host;
-  const boot = (await recordBoots(context, run, snapshot.observation)).find((each) => each.member === member);
+  const boot = findBoot(run, snapshot.observation, member);
   if (boot !== undefined && boot.bootId === facts?.bootId) return [];
   const kernel = boot === undefined ? null : findKernelChange(boot, host);
   const packages = listSuspectedPackages(run, member);
