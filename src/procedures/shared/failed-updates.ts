@@ -25,14 +25,16 @@ function isPartOf(staged: StagedPackage, update: Update): boolean {
   return update.packages.some(({ name, version }) => name === staged.name && version === staged.version);
 }
 
-/**
- * A host will not boot a failed kernel if the run installs another one first. `hosts` lacks those that are not staged
- * yet, which may get one.
- */
+/** While an update is held back, only staging shows whether a host would get it, or a kernel that replaces it. */
+export function dependsOnStaging({ input }: PlannerContext): boolean {
+  return input.updates === undefined && input.approved === undefined && listHeldUpdates(input.observation).length > 0;
+}
+
+/** A host will not boot a failed kernel if the run installs another one first. */
 export function withoutReplacedKernels(reasons: readonly Reason[], hosts: readonly HostUpdates[]): readonly Reason[] {
   return reasons.filter(({ says }) => {
     if (says.of !== 'stop-blocked' || says.blocker.kind !== 'kernel-failed') return true;
-    const staged = hosts.find(({ member }) => member === says.member)?.packages;
-    return staged !== undefined && !staged.some((each) => each.from === null && isLoadedAtBoot(each));
+    const staged = hosts.find(({ member }) => member === says.member)?.packages ?? [];
+    return !staged.some((each) => each.from === null && isLoadedAtBoot(each));
   });
 }

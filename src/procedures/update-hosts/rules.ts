@@ -9,7 +9,7 @@ import type { OperationRequest } from '../../domain/plan/operations/requests.ts'
 import { buildNextCommand } from '../../domain/remediation/next-command.ts';
 import type { ProcedureRules, Suggestion } from '../procedure.ts';
 import { GATE_WAIT_S } from '../shared/evacuation.ts';
-import { guardFailedUpdates, withoutReplacedKernels } from '../shared/failed-updates.ts';
+import { dependsOnStaging, guardFailedUpdates, withoutReplacedKernels } from '../shared/failed-updates.ts';
 import type { PlannerContext, ReachedMember } from '../shared/planner-context.ts';
 import { type Reason, refuseIf } from '../shared/reasons.ts';
 import { buildRebootStages, withRebootProtection } from '../shared/reboot-stages.ts';
@@ -67,6 +67,8 @@ function findBlockers(context: PlannerContext, request: UpdateRequest): readonly
   const held = guardFailedUpdates(context, updates);
   if (held.length > 0) return held;
   const reasons = guardHosts(context, request, (host) => forecastReboot(context, host));
+  // The other reasons wait for staging, because their advice could lead to a request that is refused after it.
+  if (dependsOnStaging(context)) return reasons.filter(({ code }) => code === 'probe-incomplete');
   return withoutReplacedKernels(reasons, updates);
 }
 
