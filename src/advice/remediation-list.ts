@@ -136,12 +136,19 @@ function includesMembers(outer: Entry, inner: Entry): boolean {
 function getPriority({ action, isOptional, blockedBy, findings }: Entry): number {
   if (isOptional) return 6;
   if (findings.some(({ kind, says }) => kind === 'source-unreadable' && says.of === 'problem')) return 5;
+  if (findings.some(isAboutUncheckedUpdate)) return 5;
   if (action === 'revert-setting' || action === 'correct-instance-record') return 5;
   if (action === 'resolve-split' || action === 'fence-member' || action === 'restore-backup') return 0;
   if (action === 'stop-instance-copy') return 0;
   if (action === 'release-lock') return 1;
   if (action === 'recover' && blockedBy === undefined) return 2;
   return action === 'wait' || action === 'remove-member' || action === 'restore-member' ? 4 : 3;
+}
+
+/** Its host has no instances to check until it is restored. */
+function isAboutUncheckedUpdate({ kind, says }: Finding): boolean {
+  if (kind === 'update-failed') return says.fault.kind === 'unchecked';
+  return kind === 'reboot-unsafe' && 'failure' in says && says.failure.fault.kind === 'unchecked';
 }
 
 /** A refresh in progress changes the versions from which a change of version was chosen, even on another member. */

@@ -119,8 +119,11 @@ function findSpecificTitle({
     return `Repair Ceph on ${listTruncated(finding.says.lostOn)}`;
   if (action === 'investigate' && finding?.kind === 'reboot-unsafe')
     return `Repair ${listTruncated(finding.members)} before the next reboot`;
-  if (action === 'investigate' && finding?.kind === 'update-failed')
-    return finding.says.isPresent ? `Roll back the update on ${finding.says.member}` : 'Wait for a corrected update';
+  if (action === 'investigate' && finding?.kind === 'update-failed') {
+    const { isPresent, fault, member } = finding.says;
+    if (!isPresent) return 'Wait for a corrected update';
+    return fault.kind === 'unchecked' ? `Check the instances on ${member}` : `Roll back the update on ${member}`;
+  }
   if (action === 'restart-containers' && finding?.kind === 'lxcfs-dead' && finding.says.isRunning === true)
     return `Restart the containers that have lost LXCFS on ${listTruncated(finding.members)}`;
   return finding && (findStorageTitle(finding) ?? TITLES_BY_FINDING[action]?.[finding.kind]);
