@@ -2,7 +2,7 @@
  * Advances the record of failed updates with a probe and the cluster's latest run.
  *
  * Invariant: a failure stays until a host has worked with that update, or no host can get it any more. Going back, an
- * abort and a step that was marked as done show neither.
+ * abort, a step that was marked as done and a host without instances show neither.
  */
 import { type MemberName, memberNames } from '../common/ids.ts';
 import { isNewerKernel, listNextKernels } from '../diagnosis/facts/kernels.ts';
@@ -164,6 +164,14 @@ function hasFinished({ steps, facts }: Trial, { startedAt }: ClusterObservation)
   return isDone && facts?.kernels !== undefined;
 }
 
+/** Passed steps show that an update works only if none was marked as done, and an instance is as it was before. */
+function isEvidence(steps: readonly RunStep[]): boolean {
+  if (steps.some(({ record }) => record.takenBy !== undefined)) return false;
+  return steps.some(
+    ({ record: { note } }) => note?.code === 'compared' && note.comparison.compared > note.comparison.lacking,
+  );
+}
+
 /** These compare a host with how it was before the reboot, so they also pass if it was already broken. */
 const COMPARING_STEPS: ReadonlySet<string> = new Set(['await-online', 'restore', 'settle', 'compare-instances']);
 
@@ -171,7 +179,7 @@ const COMPARING_STEPS: ReadonlySet<string> = new Set(['await-online', 'restore',
 function subtractProven(failure: FailedUpdate, trial: Trial): FailedUpdate | null {
   const { update, fault } = failure;
   const { before, booted, aptStamp, steps, packages, facts } = trial;
-  if (steps.some(({ record }) => record.takenBy !== undefined)) return failure;
+  if (!isEvidence(steps)) return failure;
   if (update.kind === 'packages') {
     if (facts?.aptStamp !== aptStamp || (update.wasRebooted && !hasReboot(steps))) return failure;
     // Only the first reboot is compared with the host as it was without the unknown packages.

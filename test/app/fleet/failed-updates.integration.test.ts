@@ -196,6 +196,69 @@ describe('packages with which a host has failed on its old kernel', () => {
   });
 });
 
+describe.for(['kernel', 'library'])('a %s has not worked if the steps pass', (carrier) => {
+  const stopInstances = ({ site }): void => {
+    for (const { name } of site.member('m2').instances) setInstanceState(site, name, 'stopped');
+  };
+
+  test('without an instance to compare', async () => {
+    const hosts = await pauseOnM2(UPDATES[carrier], (each) => {
+      stopInstances(each);
+      failCheckOnce(each);
+    });
+    await hosts.resume();
+    expect(await hosts.readState()).toBe('paused');
+    expect(hosts.card.text).toContain('m3 would get');
+    expect(hosts.listHosts('apt-started')).toEqual(['m2']);
+  });
+
+  test('because users have stopped all but one of the instances that lack their ports', async () => {
+    const hosts = await pauseOnM2(listBadPackages({ carrier, harm: 'ports' }));
+    for (const { name } of hosts.site.member('m2').instances.slice(1)) setInstanceState(hosts.site, name, 'stopped');
+    await hosts.resume();
+    expect(hosts.card.text).toContain('m3 would get');
+    expect(hosts.listHosts('apt-started')).toEqual(['m2']);
+  });
+
+  test('on a host that was already evacuated', async () => {
+    const hosts = await pauseOnM2(listBadPackages({ carrier, harm: 'connectivity' }));
+    const succeed = async (line: string): Promise<void> => {
+      await hosts.request(line);
+      await hosts.approve();
+      expect(await hosts.readState()).toBe('succeeded');
+    };
+    await hosts.abort();
+    await succeed('evacuate prod m2 --stop-instances');
+    if (carrier === 'kernel') {
+      selectOldKernel(hosts.site.member('m2'));
+      await rebootByHand(hosts, 'm2');
+      delete hosts.getPackages('m2').defaultKernel;
+      await succeed('reboot prod m2');
+      expect(hosts.getPackages('m2').runningKernel).toBe(NEW);
+    } else {
+      await hosts.accept(await hosts.ask('update-hosts prod m3'), '1h');
+      await succeed('evacuate prod m3 --stop-instances');
+      await succeed('update-hosts prod m3');
+      await hosts.team.watch(61);
+    }
+    expect(await hosts.ask('update-hosts prod m1')).toContain('m1 would get');
+  });
+});
+
+test('after an abort before the restore, status advises the restore and then a check of the instances', async () => {
+  const hosts = await startHosts(UPDATES.library, { isMonitored: false });
+  for (const name of hosts.site.names) hosts.requireReboot(name);
+  await hosts.request('update-hosts prod');
+  await approve(hosts.team);
+  while (hosts.listHosts('reboot-requested').length === 0) await hosts.team.wait(1);
+  await hosts.request(`abort ${(await findNewestRun(hosts.team)).id} &`);
+  await hosts.team.watch(3);
+  expect((await hosts.request('status prod')).text).toContain('Now: Restore m2');
+  await hosts.request('restore prod m2');
+  await hosts.approve(3);
+  expect((await hosts.request('status prod')).text).toContain('Now: Check the instances on m2');
+});
+
 describe('a kernel that all hosts have installed, and that m2 boots outside a run', () => {
   async function bootM2(harm) {
     const hosts = await startHosts([]);
