@@ -17,6 +17,7 @@ import {
   type InstanceProcess,
   type RunInstanceRecord,
   isStoppedByStep,
+  isStoppedByUser,
   listOpenStops,
   type RecordedChange,
 } from './instance-record.ts';
@@ -143,6 +144,8 @@ function reviewAbsence(name: string, history: InstanceHistory, survey: Survey): 
   if (member === undefined || (last !== undefined && beginsProcess(last))) return null;
   // No user can start or stop an instance on an evacuated member.
   if (isStoppedByStep(history) && survey.evacuated.includes(survey.placement.locations.get(name) ?? '')) return null;
+  // A step that fails later does not change who has stopped it.
+  if (isStoppedByUser(history) && survey.getState(name) === 'stopped') return null;
   const shown = explainAbsence(name, listOpenStops(history)[0]?.after ?? 0, survey);
   if (shown === null || (shown.kind === last?.kind && shown.cause === last.cause)) return null;
   // A probe that finds no explanation can withdraw only an earlier reading of the cluster's records.
