@@ -66,7 +66,9 @@ export async function addFailedUpdates(
   { upgradeAfter }: Pick<ClusterConfig, 'upgradeAfter'>,
   observation: ClusterObservation,
 ): Promise<ClusterObservation> {
-  const { open, failures } = await withRecordLock(deps.store, observation.cluster, () => updateRecord(deps, observation));
+  const { open, failures } = await withRecordLock(deps.store, observation.cluster, () =>
+    updateRecord(deps, observation),
+  );
   const inherited = upgradeAfter === undefined ? [] : await loadHeldUpdates(deps, upgradeAfter, observation.endedAt);
   const failedUpdates = [...failures, ...inherited];
   return { ...observation, ...(failedUpdates.length > 0 && { failedUpdates }), ...(open && { boots: open.boots }) };

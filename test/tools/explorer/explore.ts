@@ -32,8 +32,7 @@ export async function explore(story: Story): Promise<Exploration> {
   const simulation = createHosts(story);
   const users = new Users(simulation, story.seed, story.users, log);
   const truth = new Truth(simulation, log, users, story.badUpdate);
-  // A host without instances shows no harm, so each keeps those that it has.
-  if (story.badUpdate !== undefined) for (const name of users.expected.keys()) users.reserve(name);
+  if (story.keepsFirstInstances === true) for (const name of users.expected.keys()) users.reserve(name);
   const service = startService(simulation, truth, story);
   const advice = new AdviceTruth(simulation, service, log);
   const operator = new Operator(simulation, service, truth, advice, log);
@@ -46,6 +45,7 @@ export async function explore(story: Story): Promise<Exploration> {
       return service.wait(waitS);
     },
     write: ({ member }) => truth.write(simulation.member(member)) && log(`write on ${member}`),
+    'user stops': ({ instance }) => users.stop(instance),
     wait({ waitS }) {
       log(`${waitS} s pass`);
       return service.wait(waitS);

@@ -145,6 +145,7 @@ export class Operator {
       evacuates: /^(?:evacuate|reboot|update-hosts) /.test(line),
     });
     this.#truth.hosts.noteApproval(line);
+    this.#truth.harm.noteApproval();
     await beforeApproval?.();
     this.#card = { run: plan.data.run, state: '', text: '', requests: [] };
     const answers = await this.#type(`approve ${plan.data.run}${confirmation} --no-wait`, 'bob');
@@ -188,6 +189,7 @@ export class Operator {
     const commands = this.#card.requests;
     if (this.#card.state === 'paused') {
       this.#truth.hosts.noteRetry();
+      this.#truth.harm.noteRetry();
       await this.#type(`resume ${this.#card.run} retry --no-wait`);
     }
     if (this.#isRunOpen()) await this.#proceed(steps);

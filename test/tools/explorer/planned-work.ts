@@ -59,7 +59,8 @@ function note({ operator }: Stage, { line }: PlannedWork, situation: string): vo
 }
 
 export async function playPlannedWork(stage: Stage, work: PlannedWork): Promise<void> {
-  const { simulation, service, operator } = stage;
+  const { simulation, service, users, operator } = stage;
+  if (work.movedInstance !== undefined) users.moveWhenStopped(work.movedInstance);
   await service.wait(WARM_UP_S);
   const operations = simulation.world.state.members.flatMap((one) => listRunningOperations(simulation.world, one));
   if (operations.some(({ action }) => action !== 'exec')) note(stage, work, 'is requested during a task');

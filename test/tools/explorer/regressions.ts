@@ -208,10 +208,11 @@ const ENTRIES: readonly Regression<Partial<Story> & Pick<Story, 'seed' | 'action
       watchEveryS: 30,
       actions: [
         { kind: 'request', line: 'recover prod', steps: 5 },
-        { kind: 'request', line: 'reboot prod m3', steps: 3 },
+        { kind: 'request', line: 'reboot prod m3', steps: 4 },
         { kind: 'request', line: 'restore prod m2', steps: Infinity },
         { kind: 'follow card', choice: 4, steps: 2 },
         { kind: 'fault', fault: 'return', members: ['m2'], waitS: 30 },
+        { kind: 'wait', waitS: 120 },
         { kind: 'write', member: 'm2' },
         { kind: 'fault', fault: 'return', members: ['m2', 'm3'], waitS: 0 },
         { kind: 'fault', fault: 'damaged log', members: ['m2', 'm3'], waitS: 5 },
@@ -887,7 +888,7 @@ const ENTRIES: readonly Regression<Partial<Story> & Pick<Story, 'seed' | 'action
     story: {
       seed: 8,
       users: { load: 'never idle', shutdownTimeoutMin: 5 },
-      actions: [{ kind: 'planned work', line: 'restart prod', approvalS: 20 }],
+      actions: [{ kind: 'planned work', line: 'restart prod', approvalS: 40 }],
     },
   },
   {
@@ -984,7 +985,7 @@ const ENTRIES: readonly Regression<Partial<Story> & Pick<Story, 'seed' | 'action
         {
           kind: 'planned work',
           line: 'restart prod',
-          approvalS: 120,
+          approvalS: 20,
           fault: { kind: 'an instance dies', member: 'm2' },
         },
         { kind: 'fault', fault: 'power loss', members: ['m1', 'm4', 'm5'], waitS: 30 },
@@ -1015,9 +1016,17 @@ const ENTRIES: readonly Regression<Partial<Story> & Pick<Story, 'seed' | 'action
   },
   {
     name: "an instance that a user stops before its host's turn was not left stopped by a restore that fails",
-    reaches: ['update-hosts paused', 'update-hosts aborted', 'disk-low', 'restore succeeded', 'users: never idle'],
+    reaches: [
+      'update-hosts paused',
+      'update-hosts aborted',
+      'disk-low',
+      'restore succeeded',
+      'users: never idle',
+      'users: stop db3',
+    ],
     story: {
       seed: 13960565,
+      keepsFirstInstances: true,
       series: '5.0',
       watchEveryS: 30,
       yieldsToOldLeader: true,
@@ -1028,11 +1037,15 @@ const ENTRIES: readonly Regression<Partial<Story> & Pick<Story, 'seed' | 'action
       },
       users: { load: 'never idle', shutdownTimeoutMin: 5 },
       actions: [
-        { kind: 'request', line: 'update-hosts prod --security --include-new-instances', steps: 5 },
+        { kind: 'request', line: 'update-hosts prod --security --include-new-instances', steps: 7 },
         { kind: 'abort' },
-        { kind: 'request', line: 'update-hosts prod --security --include-new-instances', steps: 3 },
-        { kind: 'follow card', choice: 0, steps: 1 },
+        { kind: 'request', line: 'update-hosts prod --security --include-new-instances', steps: 1 },
+        { kind: 'user stops', instance: 'db3' },
+        { kind: 'follow card', choice: 0, steps: 4 },
         { kind: 'fault', fault: 'full disk', members: ['m3'], waitS: 90 },
+        { kind: 'follow status', usesShell: false, steps: Infinity },
+        { kind: 'follow status', usesShell: false, steps: Infinity },
+        { kind: 'request', line: 'restore prod m3', steps: Infinity },
       ],
     },
   },
@@ -1088,7 +1101,9 @@ const ENTRIES: readonly Regression<Partial<Story> & Pick<Story, 'seed' | 'action
       hasHealing: true,
       neverReturning: ['m1', 'm2', 'm3', 'm4', 'm5'],
       users: { load: 'light', shutdownTimeoutMin: 1 },
-      actions: [{ kind: 'planned work', line: 'reboot prod --include-new-instances', approvalS: 0 }],
+      actions: [
+        { kind: 'planned work', line: 'reboot prod --include-new-instances', approvalS: 0, movedInstance: 'db1' },
+      ],
     },
   },
   {
@@ -1102,6 +1117,21 @@ const ENTRIES: readonly Regression<Partial<Story> & Pick<Story, 'seed' | 'action
       neverReturning: ['m1', 'm2', 'm3', 'm4', 'm5'],
       users: { load: 'never idle', shutdownTimeoutMin: 0 },
       actions: [{ kind: 'planned work', line: 'reboot prod --include-new-instances', approvalS: 120 }],
+    },
+  },
+  {
+    name: 'a refused host update offers no other evacuation mode if a failed kernel would refuse that too',
+    reaches: ['network-unavailable', 'update-failed', 'end: update held back'],
+    story: {
+      seed: 193,
+      size: 5,
+      series: 'incus',
+      badUpdate: { carrier: 'kernel', harm: 'network', isInstalled: true },
+      actions: [
+        { kind: 'fault', fault: 'power loss', members: ['m2'], waitS: 30 },
+        { kind: 'fault', fault: 'return', members: ['m2'], waitS: 30 },
+        { kind: 'request', line: 'update-hosts prod m5 --include-new-instances', steps: Infinity },
+      ],
     },
   },
 ];

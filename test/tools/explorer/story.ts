@@ -54,6 +54,8 @@ export interface PlannedWork {
   readonly line: string;
   readonly approvalS: number;
   readonly fault?: { readonly kind: 'a stop ends the instances' | 'an instance dies'; readonly member: string };
+  /** A user moves this instance as soon as the run has stopped it. */
+  readonly movedInstance?: string;
 }
 
 /** A run that an action starts or continues goes on for `steps` steps before the next action. */
@@ -61,6 +63,7 @@ export type Action =
   | PlannedWork
   | { readonly kind: 'fault'; readonly fault: HostFault; readonly members: readonly string[]; readonly waitS: number }
   | { readonly kind: 'write'; readonly member: string }
+  | { readonly kind: 'user stops'; readonly instance: string }
   | { readonly kind: 'wait'; readonly waitS: number }
   | { readonly kind: 'follow status'; readonly usesShell: boolean; readonly steps: number }
   | { readonly kind: 'follow card'; readonly choice: number; readonly steps: number }
@@ -88,6 +91,8 @@ export interface Story {
   readonly hosts?: Readonly<Record<string, HostSetup>>;
   /** Every host is offered it, or has it. */
   readonly badUpdate?: BadUpdate;
+  /** Users leave each host's first instances alone, so that those run until the story changes them. */
+  readonly keepsFirstInstances?: boolean;
   readonly actions: readonly Action[];
 }
 
@@ -209,6 +214,7 @@ function createBadUpdateStory(story: Story): Story {
     neverReturning: [],
     hosts: Object.fromEntries(names.map((name) => [name, createHost()])),
     badUpdate,
+    keepsFirstInstances: story.seed % 2 === 0,
     actions: [
       ...byHand,
       reboot(first),

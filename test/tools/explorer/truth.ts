@@ -89,7 +89,7 @@ export class Truth {
     this.#log = log;
     this.#users = users;
     this.hosts = new HostTruth(simulation);
-    this.harm = new HarmTruth(simulation, badUpdate);
+    this.harm = new HarmTruth(simulation, users, badUpdate);
   }
 
   get #world() {

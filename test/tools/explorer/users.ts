@@ -108,6 +108,29 @@ export class Users {
     return () => void this.#reserved.delete(name);
   }
 
+  /** Has a user stop the instance now. No other user changes it. */
+  stop(name: string): void {
+    this.reserve(name);
+    this.#add(this.#stop(name));
+  }
+
+  *#stop(name: string): Job {
+    if (yield { kind: 'stop', instance: name, durationMs: 1000 }) this.seen.add(`users: stop ${name}`);
+  }
+
+  /** Has a user move the instance as soon as it has stopped. No other user changes it. */
+  moveWhenStopped(name: string): void {
+    this.reserve(name);
+    this.#add(this.#moveStopped(name));
+  }
+
+  *#moveStopped(name: string): Job {
+    const { member, instance } = findInstance(this.#world, name);
+    const target = this.#simulation.names.find((other) => other !== member.name);
+    while (instance.pid !== null) yield 1;
+    while (!(yield { kind: 'move', instance: name, target, durationMs: 2000 })) yield 5;
+  }
+
   *#work({ load }: Workload): Job {
     for (;;) {
       yield this.#pick(PAUSES_S[load]);
