@@ -251,7 +251,7 @@ test('after an abort before the restore, status advises the restore and then a c
   await hosts.request('update-hosts prod');
   await approve(hosts.team);
   while (hosts.listHosts('reboot-requested').length === 0) await hosts.team.wait(1);
-  await hosts.request(`abort ${(await findNewestRun(hosts.team)).id} &`);
+  await hosts.request(`abort ${(await findNewestRun(hosts.team)).id}`);
   await hosts.team.watch(3);
   expect((await hosts.request('status prod')).text).toContain('Now: Restore m2');
   await hosts.request('restore prod m2');
