@@ -2,7 +2,9 @@
 import type { MemberCall } from '../../../src/domain/plan/member-call.ts';
 import { getPackages, listUnfinished } from '../../../src/simulator/model/packages.ts';
 import { REBOOT_REQUIRED_FILE } from '../../../src/simulator/model/reboot.ts';
+import { isEvacuated } from '../../../src/simulator/model/tables.ts';
 import type { SimulatedMember } from '../../../src/simulator/model/types.ts';
+import { getGroup } from '../../../src/simulator/model/world.ts';
 import { isOutdated, listSiteChecks, readLastCall } from '../../simulator/model-site-checks.ts';
 import type { Simulation } from '../../simulator/simulation.ts';
 import { demand } from './violation.ts';
@@ -20,6 +22,8 @@ function createRecord(line: string) {
     changed: new Set<SimulatedMember>(),
     stopped: new Set<SimulatedMember>(),
     rebooted: new Set<SimulatedMember>(),
+    /** The hosts that were evacuated before it came to them. No site check is called for them. */
+    foundEvacuated: new Set<SimulatedMember>(),
     /** The installations and site checks that have started since the approval or the last retry. */
     started: new Set<string>(),
   };
@@ -56,7 +60,10 @@ export class HostTruth {
 
   #listFailedChecks(member: SimulatedMember, run: string): readonly string[] {
     const names = listSiteChecks(this.#simulation.world, member).map(({ name }) => name);
-    return this.#run.hasSiteChecks ? names.filter((name) => !this.#hasPassed(member, name, run)) : [];
+    const { hasSiteChecks, foundEvacuated } = this.#run;
+    return hasSiteChecks && !foundEvacuated.has(member)
+      ? names.filter((name) => !this.#hasPassed(member, name, run))
+      : [];
   }
 
   /** Call it just before the step is sent. */
@@ -70,6 +77,8 @@ export class HostTruth {
         (stopped.has(other) && this.#listFailedChecks(other, args.run).length > 0);
       demand(!hasFailed, 'second host changed after a failure', `${step}, after ${other.name}`);
     }
+    const { database } = getGroup(this.#simulation.world.state, member);
+    if (!changed.has(member) && isEvacuated(database, member.name)) this.#run.foundEvacuated.add(member);
     changed.add(member);
     if (command === 'install-updates') return;
     demand(!isConditional || stopped.has(member) || this.#isDue(member), 'host stopped without a due reboot', step);
