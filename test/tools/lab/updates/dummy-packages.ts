@@ -117,13 +117,13 @@ export const FIREWALL_RULES = {
   dhcp: 'chain input { type filter hook input priority 0; udp dport 67 drop; }',
 };
 
-/** Its rules are loaded at the next boot, which it asks for. */
+/** Its rules are loaded at the next boot, which it asks for. They replace the table, which outlives a lab member's boot. */
 export function describeFirewall(version: number, rules: string = ''): DummyPackage {
   return {
     name: 'lab-firewall',
     version,
     files: {
-      'usr/share/lab-firewall/rules': `table inet lab {\n${rules}\n}\n`,
+      'usr/share/lab-firewall/rules': `table inet lab\ndelete table inet lab\ntable inet lab {\n${rules}\n}\n`,
       'usr/lib/systemd/system/lab-firewall.service': readFile('lab-firewall.service'),
       'DEBIAN/postinst': formatScript(
         'systemctl enable lab-firewall.service',
