@@ -189,7 +189,7 @@ function collectBoot({ member, readFile }: ToolContext, parts: Parts): readonly 
     `reboot-required ${readFile(REBOOT_REQUIRED_FILE) === null ? 'no' : 'yes'}`,
     `apt-state ${JSON.stringify(packages.installed)}`,
     `kernel-running ${packages.runningKernel}`,
-    ...packages.kernels.flatMap(({ version, installedAt, hasInitrd, hasZfs }) => [
+    ...(packages.hasEmptyBoot ? [] : packages.kernels).flatMap(({ version, installedAt, hasInitrd, hasZfs }) => [
       `kernel ${Math.floor(installedAt / 1000)} /boot/vmlinuz-${version}`,
       `initrd ${version} ${hasInitrd ? 'present' : 'missing'}`,
       `zfs-module /lib/modules/${version}/modules.dep:${Number(hasZfs)}`,

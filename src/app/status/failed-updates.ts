@@ -26,9 +26,7 @@ const RECORD = z.object({
         z.object({
           member: STORED_MEMBER,
           bootId: TEXT,
-          before: TEXT,
-          expected: TEXT,
-          booted: TEXT.nullable(),
+          kernels: z.object({ before: TEXT, expected: TEXT, booted: TEXT.nullable() }).nullable(),
           aptStamp: TEXT.nullable(),
           wasDue: z.boolean(),
         }),

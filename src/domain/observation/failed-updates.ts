@@ -6,16 +6,22 @@ interface PackageVersion {
   readonly version: string;
 }
 
-/** A host as it was just before a run rebooted it, or found no reboot due, and the kernel that it has booted. */
-export interface HostBoot {
-  readonly member: MemberName;
-  /** The last boot before the run's reboot, and its kernel. */
-  readonly bootId: string;
+export interface BootKernels {
+  /** The kernel that ran before the run's reboot. */
   readonly before: string;
   /** The kernel that was due, or else the running one. */
   readonly expected: string;
   /** Null until a probe has followed the reboot. If none saw that boot, it is the expected kernel. */
   readonly booted: string | null;
+}
+
+/** A host as it was just before a run rebooted it, or found no reboot due, and the kernel that it has booted. */
+export interface HostBoot {
+  readonly member: MemberName;
+  /** The last boot before the run's reboot. */
+  readonly bootId: string;
+  /** Null for a host that has no kernel in `/boot`. */
+  readonly kernels: BootKernels | null;
   readonly aptStamp: string | null;
   /** Whether a reboot was due before the run installed anything there. */
   readonly wasDue: boolean;

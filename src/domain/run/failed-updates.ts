@@ -98,13 +98,15 @@ function hasReboot(steps: readonly RunStep[]): boolean {
 }
 
 function findFailure(trial: Trial, { cluster, endedAt: at }: ClusterObservation): FailedUpdate | null {
-  const { run, member, before, aptStamp, wasDue, steps } = trial;
+  const { run, member, kernels, aptStamp, wasDue, steps } = trial;
   const fault = findRunFault(trial);
   if (fault === null) return null;
   const failure = { cluster, member, fault, at };
-  const kernel = trial.booted ?? trial.expected;
-  if (isNewerKernel(kernel, before) && !hasFailedOnOldKernel(trial, at))
-    return { ...failure, update: { kind: 'kernel', kernel, previous: before } };
+  if (kernels !== null) {
+    const kernel = kernels.booted ?? kernels.expected;
+    if (isNewerKernel(kernel, kernels.before) && !hasFailedOnOldKernel(trial, kernels.before, at))
+      return { ...failure, update: { kind: 'kernel', kernel, previous: kernels.before } };
+  }
   const packages = trial.packages
     .filter((each) => !isKernelPackage(each))
     .map(({ name, version }) => ({ name, version }));
@@ -130,13 +132,13 @@ function hasFailed(step: RunStep): boolean {
 }
 
 /** Whether someone has booted the host into another kernel since the run did, so that its later steps judge that one. */
-function hasLeftKernel({ before, booted, facts }: Trial): boolean {
-  if (booted === null || booted === before || facts?.kernels === undefined) return false;
-  return facts.kernels.running !== booted;
+function hasLeftKernel({ kernels, facts }: Trial): boolean {
+  if (kernels?.booted == null || kernels.booted === kernels.before || facts?.kernels === undefined) return false;
+  return facts.kernels.running !== kernels.booted;
 }
 
 /** Whether the step has failed again since the host went back, which points to the other packages. */
-function hasFailedOnOldKernel({ before, steps, facts }: Trial, now: number): boolean {
+function hasFailedOnOldKernel({ steps, facts }: Trial, before: string, now: number): boolean {
   const step = steps.find(hasFailed);
   if (step === undefined || step.call.kind === 'reboot' || facts?.kernels?.running !== before) return false;
   return now - (facts.uptimeMs ?? 0) < (step.record.endedAt ?? 0);
@@ -159,9 +161,9 @@ function findRun({ fault }: FailedUpdate): string | null {
 }
 
 /** Only a probe that began after the last step can show what the host ran in the end. */
-function hasFinished({ steps, facts }: Trial, { startedAt }: ClusterObservation): boolean {
+function hasFinished({ kernels, steps, facts }: Trial, { startedAt }: ClusterObservation): boolean {
   const isDone = steps.every(({ record }) => record.state === 'done' && (record.endedAt ?? 0) <= startedAt);
-  return isDone && facts?.kernels !== undefined;
+  return isDone && facts !== null && (kernels === null || facts.kernels !== undefined);
 }
 
 /** Passed steps show that an update works only if none was marked as done, and an instance is as it was before. */
@@ -178,7 +180,7 @@ const COMPARING_STEPS: ReadonlySet<string> = new Set(['await-online', 'restore',
 /** Returns what is left of the failure after a host has finished its steps, or null if that host has proven all of it. */
 function subtractProven(failure: FailedUpdate, trial: Trial): FailedUpdate | null {
   const { update, fault } = failure;
-  const { before, booted, aptStamp, steps, packages, facts } = trial;
+  const { kernels, aptStamp, steps, packages, facts } = trial;
   if (!isEvidence(steps)) return failure;
   if (update.kind === 'packages') {
     if (facts?.aptStamp !== aptStamp || (update.wasRebooted && !hasReboot(steps))) return failure;
@@ -187,8 +189,10 @@ function subtractProven(failure: FailedUpdate, trial: Trial): FailedUpdate | nul
     const untried = update.packages.filter(({ name }) => !packages.some((tried) => tried.name === name));
     return untried.length === 0 ? null : { ...failure, update: { ...update, packages: untried } };
   }
-  if (booted !== update.kernel || facts?.kernels?.running !== booted) return failure;
-  return before !== booted || (fault.kind === 'step' && !COMPARING_STEPS.has(fault.step)) ? null : failure;
+  if (kernels?.booted !== update.kernel || facts?.kernels?.running !== update.kernel) return failure;
+  return kernels.before !== update.kernel || (fault.kind === 'step' && !COMPARING_STEPS.has(fault.step))
+    ? null
+    : failure;
 }
 
 /** Whether a host runs a newer kernel, and no host has this one ahead of it. apt then no longer offers it either. */

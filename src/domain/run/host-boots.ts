@@ -2,12 +2,12 @@
 import type { MemberName } from '../common/ids.ts';
 import { findPendingKernel, isNewerKernel } from '../diagnosis/facts/kernels.ts';
 import { isRebootDue } from '../diagnosis/shared/failed-updates.ts';
-import type { HostBoot } from '../observation/failed-updates.ts';
+import type { BootKernels, HostBoot } from '../observation/failed-updates.ts';
 import type { ClusterObservation, MemberObservation } from '../observation/observation.ts';
 import type { Run } from './run.ts';
 import { listAffectedMembers, listRunSteps, mayHaveRun, mayHaveTakenEffect, type RunStep } from './steps.ts';
 
-/** A host whose kernels are unknown has no entry. One whose reboot was skipped keeps its last. */
+/** A host whose reboot was skipped keeps its last entry. */
 export function advanceBoots(boots: readonly HostBoot[], run: Run, cluster: ClusterObservation): readonly HostBoot[] {
   const reboots = listReboots(run);
   return cluster.members.flatMap((host) => {
@@ -17,7 +17,9 @@ export function advanceBoots(boots: readonly HostBoot[], run: Run, cluster: Clus
     // The gate probes the host just before each attempt.
     const isAhead = !mayHaveRun(reboot.record) || (known !== undefined && known.bootId === host.facts?.bootId);
     if (isAhead) return readBootBefore(run, cluster, host, known) ?? known ?? [];
-    return known === undefined ? [] : { ...known, booted: known.booted ?? findBootedKernel(known, reboot, host) };
+    if (known?.kernels == null) return known ?? [];
+    const booted = known.kernels.booted ?? findBootedKernel(known.kernels, reboot, host);
+    return { ...known, kernels: { ...known.kernels, booted } };
   });
 }
 
@@ -38,21 +40,27 @@ function readBootBefore(
   known: HostBoot | undefined,
 ): HostBoot | undefined {
   const { member } = host;
-  const { bootId, kernels, aptStamp = null } = host.facts ?? {};
-  if (bootId === undefined || kernels === undefined) return undefined;
-  const expected = findPendingKernel(host)?.version ?? kernels.running;
+  const { bootId, aptStamp = null } = host.facts ?? {};
+  if (bootId === undefined) return undefined;
+  const kernels = readKernelsBefore(host) ?? known?.kernels ?? null;
   const isUpdated = listAffectedMembers(run, 'install-updates').includes(member);
   const wasDue = isUpdated ? known?.wasDue === true : isRebootDue(cluster, host);
-  return { member, bootId, before: kernels.running, expected, booted: null, aptStamp, wasDue };
+  return { member, bootId, kernels, aptStamp, wasDue };
 }
 
-function findBootedKernel(boot: HostBoot, reboot: RunStep, { facts }: MemberObservation): string | null {
+function readKernelsBefore(host: MemberObservation): BootKernels | undefined {
+  const before = host.facts?.kernels?.running;
+  if (before === undefined) return undefined;
+  return { before, expected: findPendingKernel(host)?.version ?? before, booted: null };
+}
+
+function findBootedKernel({ expected }: BootKernels, reboot: RunStep, { facts }: MemberObservation): string | null {
   const { record } = reboot;
   if (!mayHaveTakenEffect(record)) return null;
-  if (facts === null) return hasTimedOut(reboot) ? boot.expected : null;
+  if (facts === null) return hasTimedOut(reboot) ? expected : null;
   const firstBootId = record.note?.code === 'answer' ? record.note.values['boot'] : undefined;
   const hasRebootedAgain = firstBootId !== undefined && firstBootId !== facts.bootId;
-  return hasRebootedAgain ? boot.expected : (facts.kernels?.running ?? null);
+  return hasRebootedAgain ? expected : (facts.kernels?.running ?? null);
 }
 
 /** An abort leaves a step unknown too, but not at its time limit. */
@@ -61,7 +69,7 @@ export function hasTimedOut({ record }: RunStep): boolean {
 }
 
 /** Returns the new kernel that the host has booted and no longer runs, or that has been removed from it. */
-export function findLostKernel({ before, expected, booted }: HostBoot, { facts }: MemberObservation): string | null {
+export function findLostKernel({ before, expected, booted }: BootKernels, { facts }: MemberObservation): string | null {
   if (facts?.kernels === undefined || booted === null) return null;
   const { running, installed } = facts.kernels;
   if (isNewerKernel(booted, before) && isNewerKernel(booted, running)) return booted;

@@ -1,7 +1,7 @@
 /** What may have harmed a host whose steps fail after its reboot, and the commands that undo it. */
 import type { MemberName } from '../common/ids.ts';
 import { isNewerKernel } from '../diagnosis/facts/kernels.ts';
-import type { HostBoot } from '../observation/failed-updates.ts';
+import type { BootKernels } from '../observation/failed-updates.ts';
 import type { MemberObservation } from '../observation/observation.ts';
 import { isKernelPackage, type StagedPackage } from '../plan/operations/host-updates.ts';
 import type { ShellCommand } from '../remediation/shell-command.ts';
@@ -23,7 +23,7 @@ export function findFailedHost(run: Run): MemberName | null {
 }
 
 /** Returns null unless the host runs a newer kernel than before its reboot. One that does not answer is presumed to. */
-export function findKernelChange(boot: HostBoot, { facts }: MemberObservation): KernelChange | null {
+export function findKernelChange(boot: BootKernels, { facts }: MemberObservation): KernelChange | null {
   const to = facts?.kernels?.running ?? boot.booted ?? boot.expected;
   if (!isNewerKernel(to, boot.before)) return null;
   const installed = facts?.kernels?.installed.map(({ version }) => version) ?? [];

@@ -43,7 +43,7 @@ async function checkHosts(
     if (current?.ok === false) return [{ code: 'packages-unread', member, error: current.error }];
     const packages = current === undefined ? [] : listRevertedPackages(run, member, current.value);
     const boot = findBoot(run, observation, member);
-    const kernel = boot === undefined ? null : findLostKernel(boot, host);
+    const kernel = boot?.kernels == null ? null : findLostKernel(boot.kernels, host);
     return kernel === null && packages.length === 0 ? [] : [{ code: 'update-reverted', member, kernel, packages }];
   });
   return (await Promise.all(checks)).flat();
@@ -65,7 +65,7 @@ function reportSuspectedUpdate(context: RunContext, run: Run, snapshot: RunSnaps
   const { member, facts } = host;
   const boot = findBoot(run, snapshot.observation, member);
   if (boot !== undefined && boot.bootId === facts?.bootId) return [];
-  const kernel = boot === undefined ? null : findKernelChange(boot, host);
+  const kernel = boot?.kernels == null ? null : findKernelChange(boot.kernels, host);
   const packages = listSuspectedPackages(run, member);
   if (kernel === null && listPackageCommands(packages).length === 0) return [];
   const { members } = buildPlannerContext(buildPlanInput(context, run, snapshot));

@@ -294,6 +294,8 @@ export interface HostPackages {
   runningKernel: string;
   /** The boot loader's default, if that is not the newest kernel. */
   defaultKernel?: string;
+  /** `/boot` has no kernel, as on a host that boots from the network. */
+  hasEmptyBoot?: true;
   /** The harm of the kernel and the packages with which the host has booted. */
   harm?: Harm | undefined;
   /** The services that still run a replaced library. */

@@ -189,8 +189,21 @@ describe('packages with which a host has failed on its old kernel', () => {
     },
   );
 
-  test('have worked once the failed step passes with them', async () => {
-    const hosts = await pauseOnM2(UPDATES.library, failCheckOnce);
+  test('are held back if the hosts have no kernel in /boot', async () => {
+    const hosts = await pauseOnM2(listBadPackages({ carrier: 'library', harm: 'address' }), (each) => {
+      for (const name of each.site.names) each.getPackages(name).hasEmptyBoot = true;
+    });
+    expect(await hosts.ask('status prod')).toContain('m2 has failed with libssl3t64');
+    await hosts.abort();
+    expect(await hosts.ask('update-hosts prod')).toMatch(/Cannot update.*m3 and m1 would get libssl3t64/s);
+    expect(await hosts.ask('status prod')).toContain('m2 has failed with libssl3t64');
+  });
+
+  test.for([undefined, true])('have worked once the failed step passes, with an empty /boot: %s', async (isEmpty) => {
+    const hosts = await pauseOnM2(UPDATES.library, (each) => {
+      for (const name of each.site.names) each.getPackages(name).hasEmptyBoot = isEmpty;
+      failCheckOnce(each);
+    });
     await hosts.resume();
     expect(await hosts.readState()).toBe('succeeded');
   });
