@@ -94,6 +94,13 @@ describe('update-hosts', () => {
     `);
   });
 
+  test('names the host that holds a package which the others get', () => {
+    const leftOut = [{ name: TZDATA.packages[0].name, isSecurity: false, reason: 'held' }];
+    const impact = describeImpact(plan('update-hosts', staged({ m1: TZDATA, m2: { leftOut }, m3: TZDATA })));
+    expect(impact.warnings).toContain('Left out: tzdata on m2.');
+    expect(impact.details.join(' ')).toMatch(/tzdata on m2: held .*apt-mark unhold/);
+  });
+
   test('is refused with nothing to install, unless a reboot is due', () => {
     expect(listStages(plan('update-hosts m1', staged({ m1: {} })))).toEqual(['nothing-to-do']);
     const outdated = { hosts: { m1: { outdatedServices: ['ssh'] } } };

@@ -79,11 +79,12 @@ function formatRebootCount({ hosts, updates }: UpdateDetails): string {
 function formatAction(details: UpdateDetails): string {
   const notable = listNotable(details.updates);
   const expected = listExpecting(details, 'reboot');
+  const none = listExpecting(details, 'unknown').length === 0 ? 'No reboot is expected.' : null;
   const order = details.hosts.length === 1 ? '' : ', one host at a time';
   return joinSentences(
     `Install ${formatCounts(details.updates)}${order}.`,
     notable.length === 0 ? null : `Notable: ${listTruncated(notable)}.`,
-    expected.length === 0 ? 'No reboot is expected.' : `Expected to reboot: ${listTruncated(expected)}.`,
+    expected.length === 0 ? none : `Expected to reboot: ${listTruncated(expected)}.`,
     formatEvacuatedHosts(details),
   );
 }

@@ -79,15 +79,18 @@ export function listNotablePackages(packages: readonly StagedPackage[]): readonl
 const WHY_LEFT_OUT: Readonly<Record<LeftOutPackage['reason'], string>> = {
   cluster: 'the daemon, Ceph and OVN need an upgrade of their own',
   dependent: 'needs a newer daemon, Ceph or OVN',
-  held: 'held or kept back by apt',
+  held: 'held or kept back by apt, and "apt-mark unhold" releases a hold',
   'not-security': 'no security update',
 };
 
 /** Names the security updates first. Only a count stands for what `--security` has excluded. */
 export function formatLeftOut(updates: readonly HostUpdates[], product: string): string | null {
-  const all = updates.flatMap(({ leftOut }) => leftOut);
+  const installed = new Set(updates.flatMap(({ packages }) => packages.map(({ name }) => name)));
+  const all = updates.flatMap(({ member, leftOut }) =>
+    leftOut.map((each) => ({ ...each, label: installed.has(each.name) ? `${each.name} on ${member}` : each.name })),
+  );
   const listNames = (matches: (each: LeftOutPackage) => boolean): readonly string[] => [
-    ...new Set(all.filter(matches).map(({ name }) => name)),
+    ...new Set(all.filter(matches).map(({ label }) => label)),
   ];
   const excluded = listNames(({ reason }) => reason === 'not-security').length;
   const named = listTruncated([
@@ -100,10 +103,12 @@ export function formatLeftOut(updates: readonly HostUpdates[], product: string):
 }
 
 export function listLeftOutReasons(updates: readonly HostUpdates[]): readonly string[] {
-  const all = updates.flatMap(({ leftOut }) => leftOut);
+  const all = updates.flatMap(({ member, leftOut }) => leftOut.map((each) => ({ ...each, member })));
   return LEFT_OUT_REASONS.filter((reason) => reason !== 'not-security').flatMap((reason) => {
-    const names = [...new Set(all.filter((each) => each.reason === reason).map(({ name }) => name))];
-    return names.length === 0 ? [] : [`${listTruncated(names)}: ${WHY_LEFT_OUT[reason]}.`];
+    const own = all.filter((each) => each.reason === reason);
+    const names = listTruncated([...new Set(own.map(({ name }) => name))]);
+    const hosts = listTruncated([...new Set(memberNames(own))].toSorted());
+    return own.length === 0 ? [] : [`${names} on ${hosts}: ${WHY_LEFT_OUT[reason]}.`];
   });
 }
 
