@@ -38,7 +38,7 @@ import {
   formatRunsTitle,
   RUN_CARD,
 } from '../../messages/cards/run.ts';
-import { formatComparisonResult, listOddGuests } from '../../messages/runs/comparison.ts';
+import { formatComparisonResult, listLackingInstances } from '../../messages/runs/comparison.ts';
 import { formatMeasuredDowntime } from '../../messages/runs/downtime.ts';
 import { measuredDowntime, measuredWait } from '../../domain/run/downtime.ts';
 import {
@@ -407,11 +407,11 @@ function resultBlocks(run: Run): readonly Block[] {
   return (result ?? '').split('\n').flatMap((line) => (line === '' ? [] : [text(line)]));
 }
 
-/** A run that has not succeeded still names the instances that lack something on its finished hosts. */
+/** A run that has not succeeded still names the instances that lack something. */
 function comparisonBlocks(run: Run): readonly Block[] {
-  const hosts = isEnded(run.state) ? listComparedHosts(run) : [];
+  if (!isEnded(run.state)) return [];
   const isComplete = run.state === 'succeeded' || run.state === 'accepted';
-  const lines = [...listOddGuests(hosts), isComplete ? formatComparisonResult(hosts) : ''];
+  const lines = [...listLackingInstances(run), isComplete ? formatComparisonResult(listComparedHosts(run)) : ''];
   return lines.filter((line) => line !== '').map((line) => text(line));
 }
 

@@ -17,6 +17,13 @@ export function listComparedHosts({ steps }: Pick<Run, 'steps'>): readonly Compa
     .map(({ member, note }) => ({ member, comparison: note?.code === 'compared' ? note.comparison : null }));
 }
 
+/** Returns the comparison at which the run has paused or ended. */
+export function findFailedComparison({ steps }: Pick<Run, 'steps'>): ComparedHost | undefined {
+  return steps.flatMap(({ member, state, note }) =>
+    state === 'failed' && note?.code === 'compared' ? { member, comparison: note.comparison } : [],
+  )[0];
+}
+
 export function hasLackingInstance(run: Pick<Run, 'steps'>): boolean {
   return listComparedHosts(run).some(({ comparison }) => comparison !== null && comparison.lacking > 0);
 }

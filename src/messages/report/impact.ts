@@ -25,6 +25,7 @@ import { MINUTE_MS, type DurationRange } from '../../domain/time/units.ts';
 import { capitalize, inflect, listTruncated } from '../../text/grammar.ts';
 import { formatInstanceNames } from '../../text/instance-names.ts';
 import { formatInstanceFate, formatPastCondition } from '../impact.ts';
+import { formatComparisonSummary } from '../runs/comparison.ts';
 import { formatMeasuredDowntime } from '../runs/downtime.ts';
 import { getPossibleDowntime, groupDowntimes, listStorageFailures } from './instances.ts';
 import { formatRoundedDuration, formatRoundedRange, isSameLength } from './rounding.ts';
@@ -55,11 +56,24 @@ export function listRunImpact(subject: ReportSubject, run: Run): readonly string
   const unseen = lanes.filter(({ segments }) => segments.at(-1)?.state === 'unknown').map(({ member }) => member);
   return [
     ...(downtimes.length > 0 ? listStoppedInstances(subject, downtimes) : [formatUninterrupted(subject, run)]),
+    ...listImpairedHosts(subject, run),
     ...[formatInstanceFate(run) ?? []].flat(),
     ...listRunDowntime(subject, run, lanes),
     ...listUncountedHosts(subject),
     ...(unseen.length === 0 ? [] : [`${listTruncated(unseen)} may be out of service: no probe has shown otherwise.`]),
   ];
+}
+
+/** The timeline still has a failed comparison after a retry has replaced the step's result. */
+function listImpairedHosts({ entries }: ReportSubject, { id }: Run): readonly string[] {
+  const sentences = entries
+    .flatMap(({ entry }) => (entry.run === id ? (entry.says ?? []) : []))
+    .flatMap((event) =>
+      event.code === 'step-settled' && event.note.code === 'compared' && event.note.comparison.fault !== null
+        ? `On ${event.member}, ${formatComparisonSummary(event.note.comparison)}. The downtime does not include that.`
+        : [],
+    );
+  return [...new Set(sentences)];
 }
 
 /** A run measures only the interruptions that its own steps cause. */

@@ -8,7 +8,6 @@ import { listProblemSeries } from '../../domain/incident/problem-series.ts';
 import type { ReportSubject } from '../../domain/incident/report-subject.ts';
 import { buildSwimlanes, isDowntime } from '../../domain/incident/swimlanes.ts';
 import { getPackaging } from '../../domain/observation/packaging.ts';
-import { listComparedHosts } from '../../domain/run/host-comparisons.ts';
 import type { Run } from '../../domain/run/run.ts';
 import type { RunEvent } from '../../domain/timeline/event-payloads.ts';
 import { isByLockstep } from '../../domain/timeline/timeline.ts';
@@ -17,7 +16,7 @@ import { capitalize } from '../../text/grammar.ts';
 import { formatInstanceNames } from '../../text/instance-names.ts';
 import { findFollowUp, formatRunAction, formatRunState } from '../cards/values.ts';
 import { readRemaining } from '../incidents/endings.ts';
-import { listOddGuests } from '../runs/comparison.ts';
+import { listLackingInstances } from '../runs/comparison.ts';
 import { formatRunFacts } from '../runs/run.ts';
 import { type Block, type LabeledValue, table } from './blocks.ts';
 import { STATE_LABELS } from './common.ts';
@@ -103,10 +102,10 @@ function listRunItems(run: Run): readonly LabeledValue[] {
     ...(isCompleted && plan.givenUp !== undefined ? [formatExcludedFollowUp(plan.givenUp)] : []),
     ...(followUp === undefined ? [] : [`Follow-up: ${richTextToString(followUp.text)}`]),
   ];
-  const oddGuests = listOddGuests(listComparedHosts(run), Infinity);
+  const lacking = listLackingInstances(run, Infinity);
   return [
     ...states.map((text): LabeledValue => [what, text]),
-    ...oddGuests.map((text): LabeledValue => ['Instances that are not as before', text]),
+    ...lacking.map((text): LabeledValue => ['Instances that are not as before', text]),
   ];
 }
 

@@ -1,7 +1,8 @@
 /** Says how a host's instances compare with their state before a run changed the host. */
 import { groupBy } from '../../domain/common/group-by.ts';
 import { memberNames } from '../../domain/common/ids.ts';
-import type { ComparedHost } from '../../domain/run/host-comparisons.ts';
+import { type ComparedHost, findFailedComparison, listComparedHosts } from '../../domain/run/host-comparisons.ts';
+import { isEnded, type Run } from '../../domain/run/run.ts';
 import type {
   Capability,
   HostComparison,
@@ -61,11 +62,17 @@ function formatLoss({ label, lacks, addresses, ports }: InstanceLoss): string {
   return `${name} ${listAll(changes.map(({ before }) => before))} before, and now ${listAll(changes.map(({ now }) => now))}.`;
 }
 
-/** Names the instances that lack something although their host is not at fault. */
-export function listOddGuests(hosts: readonly ComparedHost[], limit?: number): readonly string[] {
-  return hosts.flatMap(({ member, comparison }) =>
+/** Names the odd guests, and the instances of the host at which the run has ended. A pause has its own text for those. */
+export function listLackingInstances(run: Run, limit?: number): readonly string[] {
+  const oddGuests = listComparedHosts(run).flatMap(({ member, comparison }) =>
     comparison === null || comparison.lacking === 0 ? [] : `On ${member}, ${listLosses(comparison, limit).join(' ')}`,
   );
+  const failed = isEnded(run.state) ? findFailedComparison(run) : undefined;
+  if (failed?.comparison == null) return oddGuests;
+  return [
+    ...oddGuests,
+    `At the last comparison on ${failed.member}: ${listLosses(failed.comparison, limit).join(' ')}`,
+  ];
 }
 
 const UNJUDGED: Readonly<Record<UnjudgedReason, (names: string) => string>> = {

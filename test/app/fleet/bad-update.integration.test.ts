@@ -162,6 +162,17 @@ test('an abort keeps the commands in Details', async () => {
   expect(findCommands(await press(hosts, card, 'Details', 0))).toBe(commands);
 });
 
+test('an abort and its report name the instances that had no address at the last comparison', async () => {
+  const { hosts, card } = await runUntilPaused([{ ...UPDATES.library[0], harm: 'address' }]);
+  await hosts.team.watch(6);
+  await press(hosts, card, 'Abort', 1);
+  const loss = /At the last comparison on m2: \S+ had \S+ .*now has no IPv4 address/s;
+  expect(card.text).toMatch(loss);
+  const [summary, open] = (await hosts.team.readReport(await findNewestRun(hosts.team))).split('## Still open');
+  expect(summary).toMatch(/On m2, (\d) of \1 instances have lost their IPv4 address\. The downtime does not include/);
+  expect(open).toMatch(loss);
+});
+
 test('the card advises no reboot while another member is down', async () => {
   const { card } = await runUntilPaused(BAD_KERNEL, 'update-hosts prod', (hosts) =>
     hosts.afterStep('restore', 'm2', () => void (hosts.site.member('m3').power = 'lost')),
