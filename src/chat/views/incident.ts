@@ -253,10 +253,12 @@ function listPastProblems({ incident, owned, now }: IncidentView): readonly stri
   return [...INCIDENT_CARD.pastProblems(titles), ...(isQuorumOmitted ? [INCIDENT_CARD.lostQuorum()] : [])];
 }
 
+/** A run whose verification has failed names the fault itself. */
 function listOutageLine(view: IncidentView): readonly string[] {
   const isOut = view.problems.some(({ isAlert, lastSeenAt }) => isAlert && lastSeenAt === null);
   const headline = isOut ? selectHeadline(view) : undefined;
-  return headline === undefined ? [] : [toSentence(headline.text)];
+  const isNamed = view.run?.explanation?.some((one) => one.code === 'not-in-step' && one.title === headline?.text);
+  return headline === undefined || isNamed === true ? [] : [toSentence(headline.text)];
 }
 
 function listCurrentLines(view: IncidentView, shown: string): readonly string[] {

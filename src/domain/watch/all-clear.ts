@@ -113,12 +113,14 @@ function listReturns(state: WatchState, pass: Pass): readonly WatchNotification[
   const ended = listEndedAlerts(state, pass);
   if (back.length + ended.length === 0) return [];
   const named = ended.filter((alert) => back.length === 0 || !isSymptom(alert));
+  const remaining = listProblemTitles(pass.record);
   return [
     {
       kind: 'back',
       members: back.flatMap(({ member }) => member ?? []),
-      titles: [...new Set(named.flatMap(({ title }) => title ?? []))],
-      remaining: listProblemTitles(pass.record),
+      // The same problem may last on other members.
+      titles: [...new Set(named.flatMap(({ title }) => title ?? []))].filter((title) => !remaining.includes(title)),
+      remaining,
       goodSince: [...back, ...ended].reduce((latest, { clearedAt }) => Math.max(latest, clearedAt ?? assessment.at), 0),
     },
   ];

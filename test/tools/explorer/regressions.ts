@@ -1134,6 +1134,41 @@ const ENTRIES: readonly Regression<Partial<Story> & Pick<Story, 'seed' | 'action
       ],
     },
   },
+  {
+    name: "an incident's card names a fault once if it has also failed the run's verification",
+    reaches: ['recover-quorum succeeded', 'restart paused'],
+    story: {
+      seed: 8141061,
+      series: 'incus',
+      watchEveryS: 30,
+      neverReturning: ['m1', 'm2', 'm3'],
+      users: { load: 'light', shutdownTimeoutMin: 0 },
+      actions: [
+        { kind: 'fault', fault: 'partition', members: ['m1', 'm2'], waitS: 90 },
+        { kind: 'follow status', usesShell: false, steps: Infinity },
+        { kind: 'abort' },
+        { kind: 'request', line: 'restart prod m3', steps: 4 },
+      ],
+    },
+  },
+  {
+    name: 'a split that lasts on other members is not reported as ended',
+    reaches: ['cluster-split', 'dead-member-running', 'declared-dead'],
+    story: {
+      seed: 7141041,
+      size: 5,
+      hasHealing: true,
+      watchEveryS: 30,
+      neverReturning: ['m1', 'm2', 'm5'],
+      users: { load: 'never idle', shutdownTimeoutMin: 5 },
+      actions: [
+        { kind: 'fault', fault: 'partition', members: ['m1', 'm2', 'm5'], waitS: 5 },
+        { kind: 'follow status', usesShell: true, steps: Infinity },
+        { kind: 'fault', fault: 'return', members: ['m1', 'm2', 'm5'], waitS: 90 },
+        { kind: 'fault', fault: 'power loss', members: ['m5'], waitS: 30 },
+      ],
+    },
+  },
 ];
 
 export const REGRESSIONS: readonly Regression[] = ENTRIES.map((entry) => ({
