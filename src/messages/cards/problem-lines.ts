@@ -1,5 +1,6 @@
 /** The lines below a headline that say what is wrong. The status card and the incident card share them. */
 import { type InstanceGroup, type InstanceImpact, NO_IMPACT } from '../../domain/cluster/impact.ts';
+import { toInstanceLabel } from '../../domain/cluster/instances.ts';
 import type { FindingKind } from '../../domain/finding/finding-kinds.ts';
 import type { ProblemId } from '../../domain/observation/known-problems.ts';
 import type { Headline } from './headline.ts';
@@ -54,7 +55,9 @@ export function omitNamedInstances(impact: InstanceImpact, problems: readonly Pr
   const isCut = new Set(problems.map(({ kind }) => kind)).size > MAX_PROBLEMS;
   const select = (group: keyof typeof KINDS_BY_GROUP): InstanceGroup => {
     const named = problems.filter(({ kind }) => KINDS_BY_GROUP[group].some((one) => one === kind));
-    const isNamed = new Set(named.map(({ subject }) => subject)).size === impact[group].count;
+    // A problem that could not be checked again may name more instances than the last probe.
+    const labels = new Set(named.map(({ subject }) => toInstanceLabel(subject ?? '')));
+    const isNamed = labels.size >= impact[group].count && impact[group].names.every((name) => labels.has(name));
     // A second copy is listed first, so it is never cut.
     return isNamed && (!isCut || group === 'duplicated') ? NO_IMPACT[group] : impact[group];
   };

@@ -1169,6 +1169,27 @@ const ENTRIES: readonly Regression<Partial<Story> & Pick<Story, 'seed' | 'action
       ],
     },
   },
+  {
+    name: 'a card names a second copy once if another could not be checked again',
+    reaches: ['recover-quorum aborted', 'late command succeeded'],
+    story: {
+      seed: 8141289,
+      size: 5,
+      hasHealing: true,
+      watchEveryS: 30,
+      yieldsToOldLeader: true,
+      neverReturning: ['m2', 'm3', 'm4'],
+      users: { load: 'light', shutdownTimeoutMin: 5 },
+      actions: [
+        { kind: 'fault', fault: 'power loss', members: ['m2', 'm3', 'm4'], waitS: 0 },
+        { kind: 'follow status', usesShell: false, steps: 1 },
+        { kind: 'fault', fault: 'return', members: ['m2', 'm3', 'm4'], waitS: 30 },
+        { kind: 'read status' },
+        { kind: 'fault', fault: 'return', members: ['m2'], waitS: 90 },
+        { kind: 'paste late' },
+      ],
+    },
+  },
 ];
 
 export const REGRESSIONS: readonly Regression[] = ENTRIES.map((entry) => ({

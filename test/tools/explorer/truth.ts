@@ -310,7 +310,11 @@ export class Truth {
     const running = this.listRunningCopies()
       .filter(({ member }) => members.some(({ name, reachable }) => name === member && reachable))
       .filter(({ member, name }) => before.some((one) => one.member === member && one.name === name))
-      .map(({ name }) => name);
+      .map(({ name }) => name)
+      // During an evacuation, no probe can tell a second copy from a live migration, so the finding only names both hosts.
+      .filter(
+        (name) => !findings.some(({ kind, title }) => kind === 'instance-unverified' && title.startsWith(`${name} `)),
+      );
     const hasFinding = findings.some(({ kind }) => EXPLAINS_SECOND_COPY.includes(kind));
     demand(new Set(running).size === running.length || hasFinding, 'second copy not reported', running.join());
     for (const { name, reachable } of members)
