@@ -888,7 +888,7 @@ const ENTRIES: readonly Regression<Partial<Story> & Pick<Story, 'seed' | 'action
     story: {
       seed: 8,
       users: { load: 'never idle', shutdownTimeoutMin: 5 },
-      actions: [{ kind: 'planned work', line: 'restart prod', approvalS: 40 }],
+      actions: [{ kind: 'planned work', line: 'restart prod', approvalS: 20 }],
     },
   },
   {
