@@ -72,12 +72,34 @@ const DECISIONS = {
 };
 
 const STORIES = {
+  'test/app/fleet/alert-during-run.integration.test.ts': ['a host that dies pauses the run'],
+  'test/app/fleet/bad-update.integration.test.ts': [
+    'going back stops the run',
+    'advises no reboot',
+    'comes back on its old',
+  ],
   'test/app/fleet/called.integration.test.ts': ['with the minimal file', 'watch off prod', 'is major if its instances'],
   'test/app/fleet/calls.sampled.test.ts': ['in story 11'],
   'test/app/fleet/cards.integration.test.ts': NONE,
   'test/app/fleet/conditional-reboots.integration.test.ts': ['can be scheduled before', 'before an instance stops'],
-  'test/app/fleet/failed-updates.integration.test.ts': ['after it was purged', 'breaks the containers', 'on staging'],
+  'test/app/fleet/failed-updates.integration.test.ts': [
+    'after it was purged',
+    'breaks the containers',
+    'on staging',
+    'no kernel in /boot',
+  ],
   'test/app/fleet/heartbeat.integration.test.ts': NONE,
+  'test/app/fleet/host-comparison.integration.test.ts': [
+    'lack their address',
+    'an odd guest',
+    'a restart does not',
+    'an upgrade does not',
+  ],
+  'test/app/fleet/host-rollout.integration.test.ts': [
+    'has not come back',
+    'the installation has failed on staging',
+    'does not release a host update',
+  ],
   'test/app/fleet/mutes.integration.test.ts': NONE,
   'test/app/fleet/night.integration.test.ts': ['a second loss of quorum is repeated', 'an unrelated plan holds no'],
   'test/app/fleet/partition-plans.integration.test.ts': ['if m3 is cut off'],
@@ -85,6 +107,7 @@ const STORIES = {
   'test/app/fleet/report.integration.test.ts': NONE,
   'test/app/fleet/rollout.integration.test.ts': NONE,
   'test/app/fleet/rollout.sampled.test.ts': ['in story 21', "staging's run is paused"],
+  'test/app/fleet/run-report.integration.test.ts': ['a host update has its packages', 'has every downtime'],
   'test/app/fleet/second-problem.integration.test.ts': NONE,
   'test/app/fleet/stories.sampled.test.ts': ['all outlets agree with the simulator in story 31'],
   'test/app/fleet/undone-work.integration.test.ts': ['after m1 lost power', 'an evacuated member is an incident'],
@@ -109,6 +132,7 @@ const STORIES = {
     'was aborted never starts',
     'ends immediately on reload',
   ],
+  'test/tools/explorer/bad-updates.integration.test.ts': ['an abort before the comparison'],
   'test/tools/explorer/every-step.sampled.test.ts': NONE,
   'test/tools/explorer/explorer.integration.test.ts': [
     'story 2 ',
