@@ -1,5 +1,7 @@
 /** What the benchmarks of `reboot` and `update-hosts` share. */
-import { requireLastData, runConsole } from '../../support/lab/console.ts';
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { runConsole } from '../../support/lab/console.ts';
 import type { LabMember, Machines } from '../lab/machines.ts';
 import { extractTimes } from './recovery/lockstep.ts';
 
@@ -11,9 +13,11 @@ export async function listLeaderLast(lab: Machines, client: string): Promise<rea
 
 /** Shows where the time of the run in this data directory went. The gates are evaluated between the steps. */
 export async function logStepTimes(config: string, data: string): Promise<void> {
-  const output = await runConsole({ config, data, as: 'alice', commands: ['timeline lab'] });
-  const run = requireLastData(output, 'timeline').entries.find((entry) => entry.run !== null)?.run ?? '';
-  const { approvedAt, endedAt, stages } = extractTimes(output, run);
+  // Only an export has all entries of a long run.
+  await runConsole({ config, data, as: 'alice', commands: ['timeline lab --format json'] });
+  const [file] = readdirSync(join(data, 'exports')).filter((name) => name.endsWith('.json'));
+  const { entries } = JSON.parse(readFileSync(join(data, 'exports', file), 'utf8'));
+  const { approvedAt, endedAt, stages } = extractTimes(entries, entries.find(({ run }) => run !== null).run);
   const totals = new Map([['between steps', endedAt - approvedAt]]);
   for (const { title, from, to } of stages) {
     const kind = title.replace(/^\d+-/, '');

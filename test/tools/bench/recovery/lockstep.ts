@@ -1,8 +1,8 @@
 /** Runs one recovery through Lockstep, with a requester and an approver, and reads its timing from the timeline. */
+import type { TimelineData } from '../../../../src/json/data.ts';
 import { newDirectory } from '../../../support/lab/cluster.ts';
 import {
   type ConsoleResult,
-  listData,
   formatConsoleResult,
   holdConsole,
   requireLastData,
@@ -51,8 +51,9 @@ export async function recover(lab: Lab, strategy: string): Promise<RecoveryResul
   if (state !== 'succeeded')
     throw new Error(`${run} ended in state ${state}: ${formatConsoleResult(end).slice(-3000)}`);
   const timelineOutput = await runConsole({ ...paths, as: 'alice', commands: [`timeline ${run}`] });
+  const { entries } = requireLastData(timelineOutput, 'timeline');
   const backShownAt = Date.parse(end.lines.find(({ message }) => message.summary.includes(' is back'))?.at ?? '');
-  return { run, backShownAt, ...extractTimes(timelineOutput, run), shownAt: shownAt(end), watched };
+  return { run, backShownAt, ...extractTimes(entries, run), shownAt: shownAt(end), watched };
 }
 
 function shownAt({ lines }: ConsoleResult): number {
@@ -61,10 +62,10 @@ function shownAt({ lines }: ConsoleResult): number {
 }
 
 export function extractTimes(
-  end: ConsoleResult,
+  timeline: TimelineData['entries'],
   run: string,
 ): Pick<RecoveryResult, 'approvedAt' | 'startedAt' | 'endedAt' | 'stages'> {
-  const entries = listData(end, 'timeline').flatMap((one) => one.entries.filter((entry) => entry.run === run));
+  const entries = timeline.filter((entry) => entry.run === run);
   const timeOf = (kind: string): number => {
     const found = entries.find((entry) => entry.kind === kind);
     if (found === undefined) throw new Error(`the timeline of ${run} has no entry ${kind}`);
