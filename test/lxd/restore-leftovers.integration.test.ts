@@ -31,6 +31,20 @@ describeEachPackaging((suite) => {
     expect(play({ ...story, step }, inService).result).toMatchObject({ status: 'done' });
   });
 
+  test('a process that has the old PID of a network helper is not left for the daemon to kill', () => {
+    const pidFiles = { 'reused/dnsmasq': 600, 'ended/dnsmasq': 601, 'fan/forkdns': 600, 'live/dnsmasq': 602 };
+    const getPath = (name: string): string => `${suite.dataDir}/networks/${name}.pid`;
+    const { result, root } = restore(START, {
+      ...Object.fromEntries(
+        Object.entries(pidFiles).map(([name, pid]) => [`../${getPath(name)}`, `name: helper\npid: ${pid}\nuid: 0\n`]),
+      ),
+      '../proc/600/cmdline': 'postgres\0',
+      '../proc/602/cmdline': 'dnsmasq\0--keep-in-foreground\0',
+    });
+    expect(result).toMatchObject({ status: 'done' });
+    expect(Object.keys(pidFiles).filter((name) => existsSync(root.at(getPath(name))))).toEqual(['live/dnsmasq']);
+  });
+
   test('a process that is left behind ends while the restore still runs, and the instance starts where it is recorded', () => {
     const { result } = restore(`spawn db2 800; ${START}; ${MOVE}; await_end 700`);
     expect(result).toMatchObject({ status: 'done', ended: 'db', started: 'db' });

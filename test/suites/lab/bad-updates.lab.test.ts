@@ -4,6 +4,7 @@
  *
  * @covers src/engine/execution/compare-instances.ts src/domain/verification/host-comparison.ts src/lxd/parse/instance-readings.ts
  * @covers src/lxd/member/lib/instance-readings.sh src/procedures/shared/comparison-stages.ts src/domain/run/way-back.ts
+ * @covers src/lxd/member/lib/network-helpers.sh
  * @covers src/domain/run/failed-updates.ts src/engine/execution/updated-hosts.ts test/tools/lab/updates
  */
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
@@ -108,6 +109,21 @@ describe.each([
 
 describe('harmless runs', () => {
   useLab('incus');
+
+  test("a restore spares the process that has got the PID of the bridge's old dnsmasq", async () => {
+    await offerUpdate(lab, 'harmless');
+    expectSucceeded(await run('evacuate lab m2 --stop-instances'));
+    await lab.must(
+      'm2',
+      `systemd-run --unit=bystander sleep 3600 && pid=$(systemctl show -P MainPID bystander) &&
+      sed -i "s/^pid: .*/pid: $pid/" /var/lib/incus/networks/*/dnsmasq.pid`,
+    );
+
+    expectSucceeded(await run('restore lab m2'));
+
+    expect(await lab.must('m2', 'systemctl is-active bystander')).toBe('active');
+    await lab.waitUntil('the containers work', async () => (await listBrokenContainers(lab)).length === 0, 60);
+  });
 
   test('five of them need no more than the approval', { timeout: TEST_MS }, async () => {
     await offerUpdate(lab, 'harmless');

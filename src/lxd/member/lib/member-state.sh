@@ -16,6 +16,7 @@
 . lib/evacuation-mode.sh
 . lib/left-volumes.sh
 . lib/move-copies.sh
+. lib/network-helpers.sh
 . lib/stray-processes.sh
 
 MAX_STATE_REQUESTS=5
@@ -145,7 +146,7 @@ request_state_change() {
   echo "$run_id" >"$state_unclear_file" && start_event_recording || save_state_result failed reason=write
   await_instance_operations
   keep_instances_in_place || fail_keeping_in_place
-  if [ "$state_action" = restore ]; then remove_empty_volumes; start_stray_watch; fi
+  if [ "$state_action" = restore ]; then remove_empty_volumes; remove_stale_pid_files; start_stray_watch; fi
   request_count=$((request_count + 1))
   percent_encode_hex "$own_name_hex"
   run_lxd_operation POST "/1.0/cluster/members/$percent_encoded/state" \
