@@ -985,7 +985,7 @@ const ENTRIES: readonly Regression<Partial<Story> & Pick<Story, 'seed' | 'action
         {
           kind: 'planned work',
           line: 'restart prod',
-          approvalS: 20,
+          approvalS: 120,
           fault: { kind: 'an instance dies', member: 'm2' },
         },
         { kind: 'fault', fault: 'power loss', members: ['m1', 'm4', 'm5'], waitS: 30 },
@@ -1116,7 +1116,9 @@ const ENTRIES: readonly Regression<Partial<Story> & Pick<Story, 'seed' | 'action
       yieldsToOldLeader: true,
       neverReturning: ['m1', 'm2', 'm3', 'm4', 'm5'],
       users: { load: 'never idle', shutdownTimeoutMin: 0 },
-      actions: [{ kind: 'planned work', line: 'reboot prod --include-new-instances', approvalS: 120 }],
+      actions: [
+        { kind: 'planned work', line: 'reboot prod --include-new-instances', approvalS: 120, movedInstance: 'app10' },
+      ],
     },
   },
   {

@@ -118,13 +118,18 @@ export class Users {
     if (yield { kind: 'stop', instance: name, durationMs: 1000 }) this.seen.add(`users: stop ${name}`);
   }
 
-  /** Has a user move the instance as soon as it has stopped. No other user changes it. */
+  /** Has a user move the instance as soon as it has stopped. No other user changes it. It may be created later. */
   moveWhenStopped(name: string): void {
-    this.reserve(name);
-    this.#add(this.#moveStopped(name));
+    const isReserved = this.#reserveExisting(name);
+    this.#add(this.#moveStopped(name, isReserved));
   }
 
-  *#moveStopped(name: string): Job {
+  #reserveExisting(name: string): boolean {
+    return this.#listInstances().includes(name) && this.reserve(name) !== null;
+  }
+
+  *#moveStopped(name: string, isReserved: boolean): Job {
+    if (!isReserved) while (!this.#reserveExisting(name)) yield 1;
     const { member, instance } = findInstance(this.#world, name);
     const target = this.#simulation.names.find((other) => other !== member.name);
     while (instance.pid !== null) yield 1;
