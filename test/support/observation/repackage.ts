@@ -35,6 +35,7 @@ export function repackage(
         process: facts.process && { ...facts.process, exe: '/daemon' },
         leftovers: facts.leftovers && { ...facts.leftovers, lxdDebug: false, recoveryTarball: false },
         failedParts: facts.failedParts.filter(({ part, text }) => !/snap|lx[cd]/i.test(part + text)),
+        ...(facts.warnings && { warnings: facts.warnings.map((each) => ({ ...each, message: rename(each.message) })) }),
         log: facts.log.map((line) => ({ ...line, text: rename(line.text), said: line.said && rename(line.said) })),
       },
     };
