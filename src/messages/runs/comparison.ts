@@ -102,9 +102,7 @@ export function formatComparisonResult(hosts: readonly ComparedHost[]): string {
   const skipped = memberNames(hosts.filter(({ comparison }) => comparison === null));
   const exceptions = [...(skipped.length === 0 ? [] : [`the instances on ${listTruncated(skipped)}`]), ...unjudged];
   return joinSentences(
-    intact === 0
-      ? null
-      : `${plural(intact, 'instance')} ${inflect(intact, 'has its', 'have their')} addresses, connectivity and ports as before.`,
+    intact === 0 ? null : `${plural(intact, 'instance')} kept ${inflect(intact, 'its', 'their')} network and ports.`,
     exceptions.length === 0 ? null : `Not judged: ${exceptions.join('; ')}.`,
   );
 }

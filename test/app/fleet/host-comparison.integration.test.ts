@@ -31,7 +31,7 @@ test.for([
   delete faults.instancesLack;
   await hosts.resume();
   expect(await hosts.readState()).toBe('succeeded');
-  expect(card.text).toContain('6 instances have their addresses, connectivity and ports as before.');
+  expect(card.text).toContain('6 instances kept their network and ports.');
 });
 
 test('an update that does harm without a reboot stops at the first host too', async () => {
