@@ -68,7 +68,7 @@ async function prepareCluster(lab: Lab): Promise<void> {
     lab,
     `head -c ${CONTAINER_BYTES} /dev/urandom >/var/lib/incus/containers/$(hostname | tr m c)/rootfs/root/data && sync -f /`,
   );
-  // On a slow disk, a member misses its heartbeats during that write.
+  // On a slow disk, a member may miss its heartbeats during that write.
   const listStates = (): Promise<string> => lab.must('m1', 'incus cluster list -f csv');
   await lab.waitUntil('every member is online', async () => !(await listStates()).includes('OFFLINE'), 120);
 }
