@@ -49,7 +49,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "A security update has been pending on {{ $labels.member }} of {{ $labels.cluster }} for over 7 days"
-          description: "To install it, run `/lxd update-hosts {{ $labels.cluster }} --security` in chat."
+          description: "Run `/lxd status {{ $labels.cluster }}` in chat. It has the command that installs it, or says what keeps it back."
           runbook: docs/operation.md#alerts
 
       - alert: LockstepUpdatesUnknown

@@ -2,6 +2,7 @@
  * Adapts the step types in `src/lxd` to the engine. A result that is neither a success nor a clear failure is
  * `unknown`, and a postcondition check then decides.
  */
+import { parseRemainingUpdates } from '../lxd/parse/staged-updates.ts';
 import { parseStepCheck, parseStepResult, type StepStatus } from '../lxd/step-result.ts';
 import type { StepCatalog, StepVerdict } from './deps.ts';
 
@@ -12,6 +13,8 @@ export const LXD_STEP_CATALOG: StepCatalog = {
       return { kind: 'unknown', note: result.isCutOff ? { code: 'cut-off' } : { code: 'exit', exit: exitCode } };
     }
     const { status, values } = result;
+    if (status === 'done' && values['counted'] === 'yes')
+      return { kind: 'done', note: { code: 'counted', ...parseRemainingUpdates(stdout) } };
     return { kind: VERDICT_BY_STATUS[status], note: { code: 'answer', status, values } };
   },
   readCheck(step, stdout, exitCode) {

@@ -12,6 +12,7 @@ import { STRATEGIES } from '../domain/common/strategy-names.ts';
 import { PROBLEM_CODES } from '../domain/common/problem.ts';
 import { FINDING_KINDS } from '../domain/finding/finding-kinds.ts';
 import { INCIDENT_ORIGINS, INCIDENT_SEVERITIES, INCIDENT_STATES } from '../domain/incident/incident.ts';
+import { UPDATE_OBSTACLES } from '../domain/observation/host-updates.ts';
 import { LEFT_OUT_REASONS } from '../domain/plan/operations/host-updates.ts';
 import { REBOOT_FORECASTS } from '../domain/plan/planned-instances.ts';
 import { RUN_STATES, STEP_STATES } from '../domain/run/run.ts';
@@ -87,6 +88,9 @@ const remediation = z
   )
   .meta({ id: 'Remediation' });
 
+const obstacle = z.enum(UPDATE_OBSTACLES).nullable().describe('Why update-hosts cannot install it. Null if it can.');
+const securityUpdates = z.array(z.strictObject({ name: text, obstacle })).meta({ id: 'SecurityUpdates' });
+
 const updateCount = z
   .strictObject({ total: count.describe('Includes the security updates.'), security: count })
   .meta({ id: 'UpdateCount' });
@@ -101,6 +105,7 @@ const hostStatus = z.strictObject({
     .strictObject({ host: updateCount, cluster: updateCount, held: updateCount })
     .nullable()
     .describe('Null if unknown. update-hosts installs those in host, and leaves out the others.'),
+  securityUpdates: securityUpdates.nullable().describe('Null if unknown.'),
   updatesUnknown: z.enum(UNKNOWN_UPDATES_REASONS).nullable().describe('Why updates is null.'),
   listsDate: timestamp.nullable().describe("The date of the host's package lists of the security suite."),
   securityUpdatesSince: timestamp.nullable().describe('When Lockstep first saw the oldest security update that waits.'),
@@ -305,7 +310,10 @@ const hostUpdates = z
           security: z.boolean(),
         }),
       ),
-      leftOut: z.array(z.strictObject({ name: text, security: z.boolean(), reason: z.enum(LEFT_OUT_REASONS) })),
+      leftOut: z.array(
+        z.strictObject({ name: text, security: z.boolean(), reason: z.enum(LEFT_OUT_REASONS), obstacle }),
+      ),
+      failedSources: names.describe('The sources that could not be fetched, so their updates are unknown.'),
       hasSecuritySource: z
         .boolean()
         .describe('If false, apt has no security suite, so security updates may be missing.'),
@@ -318,9 +326,11 @@ const nameList = z.strictObject(nameListFields).meta({ id: 'NameList' });
 
 const hostResult = z.strictObject({
   reboot: z
-    .enum(['done', 'not-due', 'not-decidable'])
+    .enum(['done', 'not-due', 'not-decidable', 'not-planned'])
     .nullable()
-    .describe('Null until the host has rebooted, or its reboot was skipped. not-decidable: it may have been due.'),
+    .describe(
+      'Null until the host has rebooted, or its reboot was skipped. not-decidable: it may have been due. not-planned: it is due, but the plan announced none.',
+    ),
   installation: z
     .strictObject({
       installed: count,
@@ -331,7 +341,7 @@ const hostResult = z.strictObject({
     .nullable()
     .describe('Null unless the host has reported a finished installation.'),
   pending: z
-    .strictObject({ ...nameListFields, security: count })
+    .strictObject({ ...nameListFields, security: count, securityUpdates, failedSources: names })
     .nullable()
     .describe('The updates that are pending after the run. Null if they were not counted.'),
   reverted: z

@@ -3,9 +3,10 @@ import { UPDATE_PROGRAM_COMMAND } from '../text/member-program.ts';
 import type { MemberName } from '../domain/common/ids.ts';
 import type { Packaging } from '../domain/observation/packaging.ts';
 import type { StagingFailure } from '../domain/observation/snap-updates.ts';
+import type { HostUpdateRefusals } from '../domain/plan/operations/host-updates.ts';
 import type { RefusalReason } from '../domain/remediation/refusal.ts';
 import { type RichText, lxdCommand, richText } from '../domain/common/rich-text.ts';
-import { listAll } from '../text/grammar.ts';
+import { joinSentences, listAll } from '../text/grammar.ts';
 import { formatAddReportedGroup } from './member-access.ts';
 import { formatMemberError } from './runs/step.ts';
 
@@ -117,8 +118,17 @@ export function formatStagingFailure(member: MemberName, staging: StagingFailure
   }
 }
 
+export function formatUpdatesNotStaged({
+  member,
+  failure,
+  others = [],
+}: HostUpdateRefusals['updates-not-staged']): string {
+  const same = others.length === 0 ? null : `The same applies to ${listAll(others)}.`;
+  return joinSentences(formatUpdateStagingFailure(member, failure), same);
+}
+
 /** Returns the cause and what to do about it. */
-export function formatUpdateStagingFailure(member: MemberName, staging: StagingFailure): string {
+function formatUpdateStagingFailure(member: MemberName, staging: StagingFailure): string {
   if (staging.kind === 'no-answer') return `${member} did not respond: ${staging.text}.`;
   const { reason, values } = staging;
   const error = formatMemberError(values);
@@ -126,9 +136,9 @@ export function formatUpdateStagingFailure(member: MemberName, staging: StagingF
     case 'unsupported-system':
       return `${member} runs "${values['system'] ?? 'unknown'}", and update-hosts works only on Debian and Ubuntu. Update it with its own tools and run "reboot", or name only the other members.`;
     case 'apt-update':
-      return `apt on ${member} could not update its package lists${error}. Fix or disable that source.`;
+      return `apt on ${member} could not fetch a source that may have security updates${error}. Repair it, or wait until it is back.`;
     case 'apt':
-      return `apt on ${member} could not select the updates${error}.`;
+      return `apt on ${member} could not select the updates${error || formatUnplanned(values)}.`;
     case 'apt-download':
       return `apt on ${member} could not download the updates${error}.`;
     case 'too-slow':
@@ -144,7 +154,8 @@ export function formatUpdateStagingFailure(member: MemberName, staging: StagingF
     case 'dpkg-unfinished':
       return `dpkg on ${member} has not finished installing ${listAll((values['packages'] ?? '?').split(','))}. If apt is running there, wait for it. Otherwise run "dpkg --configure -a", and repair what "dpkg --audit" still lists.`;
     case 'disk-low':
-      return `${member} does not have enough free space in /var/cache${formatMissingSpace(values)}.`;
+    case 'usr-full':
+      return `${member} does not have enough free space in ${values['place'] ?? '/var/cache'}${formatMissingSpace(values)}.`;
     case 'boot-full':
       return `/boot on ${member} has no room for the new kernel${formatMissingSpace(values)}. Remove old kernels, for example with "apt autoremove --purge".`;
     case 'in-use':
@@ -153,6 +164,10 @@ export function formatUpdateStagingFailure(member: MemberName, staging: StagingF
     default:
       return `The updates could not be staged in /var/cache/lockstep-updates on ${member} (${reason}).`;
   }
+}
+
+function formatUnplanned({ packages }: Readonly<Record<string, string>>): string {
+  return packages === undefined ? '' : `: it would also install ${listAll(packages.split(','))}`;
 }
 
 function formatPin(member: MemberName, { packages, version, priority }: Readonly<Record<string, string>>): string {

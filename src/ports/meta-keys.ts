@@ -87,6 +87,8 @@ export const META_KEYS = {
   runInstances: (run: RunId) => `run-instances:${run}`,
   /** The network state of a member's instances before the run changed it. */
   instanceReadings: (run: RunId, member: string) => `instance-readings:${run}:${member}`,
+  /** What made the host's reboot due, as JSON. */
+  rebootCause: (run: RunId, member: string) => `reboot-cause:${run}:${member}`,
   /** When the run's backups were pruned (ms). */
   backupsPruned: (run: RunId) => `backups-pruned:${run}`,
 } as const;

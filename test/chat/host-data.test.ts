@@ -110,7 +110,7 @@ test("the JSON of a host update has each host's result, and its packages only fo
       reverted: null,
       unusedKernel: null,
       installation: { installed: 1, present: none, skipped: none, kept },
-      pending: { count: 1, names: ['incus'], security: 0 },
+      pending: { count: 1, names: ['incus'], security: 0, securityUpdates: [], failedSources: [] },
     },
   ]);
   expect(runData(run)).not.toHaveProperty('updates');
@@ -124,7 +124,8 @@ test.each(['approved', 'running', 'paused', 'succeeded', 'aborted', 'stale'])(
     expect(buildRunActions('key', run).map(({ label }) => label)).toContain('Details');
     const message = runDetailMessage(run, run.createdAt);
     for (const payload of [renderMessage(message), renderPayload({ message, data: null })]) {
-      for (const shown of ['shop/web1', 'db1', 'libssl3 2']) expect(JSON.stringify(payload)).toContain(shown);
+      for (const shown of ['shop/web1', 'libssl3 2']) expect(JSON.stringify(payload)).toContain(shown);
+      expect(JSON.stringify(payload), 'its host stays up').not.toContain('db1');
     }
   },
 );

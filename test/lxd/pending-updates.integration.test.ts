@@ -45,7 +45,9 @@ function updateLists(member) {
 const parse = ({ stdout }) => parseHostUpdates(parseFrame(stdout, 'nonce').value.parts);
 const read = (member, extent = 'all') => parse(member.root.call(buildPendingUpdatesCall('nonce', extent)));
 const listPackages = (member) =>
-  read(member).apt.packages.map(({ name, isSecurity, scope }) => `${name} ${scope}${isSecurity ? ' security' : ''}`);
+  read(member).apt.updates.map(
+    ({ name, isSecurity, obstacle }) => `${name} ${obstacle}${isSecurity ? ' security' : ''}`,
+  );
 
 describe.skipIf(!hasProgram('apt-get'))('pending updates', () => {
   test("are listed with the dates of the security suite's lists, and nothing is written", () => {
@@ -55,9 +57,9 @@ describe.skipIf(!hasProgram('apt-get'))('pending updates', () => {
     const before = hashFiles();
     expect(read(member).apt).toEqual({
       kind: 'listed',
-      packages: [
-        { name: 'libssl3', isSecurity: true, scope: 'host' },
-        { name: 'tzdata', isSecurity: false, scope: 'host' },
+      updates: [
+        { name: 'libssl3', isSecurity: true, obstacle: null },
+        { name: 'tzdata', isSecurity: false, obstacle: null },
       ],
       lists: [{ date: DATE, validUntil: VALID_UNTIL }],
     });
@@ -70,10 +72,10 @@ describe.skipIf(!hasProgram('apt-get'))('pending updates', () => {
     const { root } = member;
     installProgram(root, null);
     const words = formatCallWords(buildPendingUpdatesCall('nonce', 'all'));
-    expect(parse(root.run(`${root.at('usr/local/bin/lockstep-member')} ${words}`)).apt.packages).toHaveLength(2);
+    expect(parse(root.run(`${root.at('usr/local/bin/lockstep-member')} ${words}`)).apt.updates).toHaveLength(2);
   });
 
-  test('that update-hosts leaves out have their own scope, and a new dependency is no update', () => {
+  test('that update-hosts leaves out have their obstacle, and a new dependency is no update', () => {
     const member = createMember();
     addUpdate(member, { name: 'librados2', source: 'ceph', ...SECURITY });
     addUpdate(member, { name: 'qemu', depends: 'librados2 (>= 2)' });
@@ -84,19 +86,34 @@ describe.skipIf(!hasProgram('apt-get'))('pending updates', () => {
     updateLists(member);
     expect(listPackages(member).toSorted()).toEqual([
       'librados2 cluster security',
-      'libssl3 host security',
-      'qemu cluster',
-      'sudo held security',
-      'tzdata host',
-      'vim host',
+      'libssl3 null security',
+      'qemu dependent',
+      'sudo hold security',
+      'tzdata null',
+      'vim null',
     ]);
+  });
+
+  test.each([
+    ['6.12.48+deb13-amd64', '6.12.57+deb13-amd64', '6.12.101+deb13+1-amd64', '6.12.102+deb13-cloud-amd64', 'amd64'],
+    ['6.8.0-79-generic', '6.8.0-83-generic', '6.8.0-100-generic', '6.14.0-27-generic', 'generic'],
+  ])('include the fix of kernel %s after its metapackage was removed', (running, newer, newest, other, flavor) => {
+    const member = new AptMember('6.0.4');
+    member.root.put('proc/sys/kernel/osrelease', `${running}\n`);
+    member.install({ name: `linux-image-${running}`, version: '1' });
+    for (const release of [newest, newer, other])
+      member.offer({ name: `linux-image-${release}`, version: '2', ...SECURITY });
+    updateLists(member);
+    expect(listPackages(member)).toEqual([`linux-image-${newest} no-metapackage security`]);
+    member.install({ name: `linux-image-${flavor}`, version: '1' });
+    expect(listPackages(member)).toEqual([]);
   });
 
   test('are gone once a version is installed that is newer than the lists', () => {
     const member = createMember();
     updateLists(member);
     for (const name of ['libssl3', 'tzdata']) member.install({ name, version: '3' });
-    expect(read(member).apt).toMatchObject({ packages: [], lists: [{ date: DATE }] });
+    expect(read(member).apt).toMatchObject({ updates: [], lists: [{ date: DATE }] });
   });
 
   test.each([

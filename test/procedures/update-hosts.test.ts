@@ -88,17 +88,26 @@ describe('update-hosts', () => {
     );
     expect([impact.action, ...impact.warnings]).toMatchInlineSnapshot(`
       [
-        "Install 2 packages (2 security) on each of m1 and m2; 1 package (0 security) on m3, one host at a time. Notable: kernel 6.12.2-amd64 and OpenSSL. Expected to reboot: m1 and m2.",
-        "Left out: incus-base (security) and 1 non-security update. Use "upgrade" for LXD.",
+        "Install 2 packages (2 security) on each of m1 and m2; 1 package (0 security) on m3, one host at a time. Notable: kernel 6.12.2-amd64 and OpenSSL. Expected to reboot: m1 and m2. No other host reboots.",
+        "Security updates left out on m1: incus-base (the daemon, Ceph and OVN need an upgrade of their own).",
+        "Left out: 1 non-security update. Use "upgrade" for LXD.",
       ]
     `);
   });
 
   test('names the host that holds a package which the others get', () => {
-    const leftOut = [{ name: TZDATA.packages[0].name, isSecurity: false, reason: 'held' }];
+    const leftOut = [{ name: TZDATA.packages[0].name, isSecurity: false, reason: 'held', obstacle: 'hold' }];
     const impact = describeImpact(plan('update-hosts', staged({ m1: TZDATA, m2: { leftOut }, m3: TZDATA })));
     expect(impact.warnings).toContain('Left out: tzdata on m2.');
-    expect(impact.details.join(' ')).toMatch(/tzdata on m2: held .*apt-mark unhold/);
+    expect(impact.details.join(' ')).toMatch(/on m2: tzdata \(on hold .*apt-mark unhold/);
+  });
+
+  test('asks to confirm only the instances of the hosts that may reboot', () => {
+    const hosts = { m1: withInstances({ name: 'web1' }), m2: withInstances({ name: 'db1' }) };
+    const count = (input) =>
+      requirePlan(plan('update-hosts m1 m2 --stop-instances', staged({ m1: OPENSSL, m2: TZDATA }, { hosts, input })))
+        .instancesStopped;
+    expect([count({}), count({ isScheduled: true })]).toEqual([1, 2]);
   });
 
   test('is refused with nothing to install, unless a reboot is due', () => {
@@ -138,8 +147,8 @@ describe('a conditional reboot', () => {
 
   const unfinished = { packages: [{ name: 'zfs-dkms', isHalfInstalled: false }], isBusy: false };
   test.each([
-    ['is skipped if nothing asks for it', CURRENT, []],
-    ['is skipped, but not as unneeded, if the kernels are unknown', {}, ['m1']],
+    ['is skipped if nothing asks for it', CURRENT, new Map([['m1', 'not-due']])],
+    ['is skipped, but not as unneeded, if the kernels are unknown', {}, new Map([['m1', 'not-decidable']])],
     ['runs for a replaced library', { ...CURRENT, hosts: { m1: { outdatedServices: ['ssh'] } } }, null],
     ['is not skipped without the facts', { ...CURRENT, input: { maintenance: [] } }, null],
     [

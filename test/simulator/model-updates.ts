@@ -27,7 +27,6 @@ const LOCK_WAIT_S = 120;
 const hash = (text: string): string => createHash('sha256').update(text).digest('hex');
 const listNames = (offers: readonly PackageOffer[]): readonly string[] => offers.map(({ name }) => name);
 const readJson = (disk: MemberDisk, path: string) => JSON.parse(disk.read(path) ?? 'null');
-const formatKind = ({ isSecurity }: PackageOffer): string => (isSecurity ? 'security' : 'other');
 
 export function listStagedFiles(disk: MemberDisk): readonly string[] {
   return [UPDATES_DIR, ARCHIVES].flatMap((directory) => disk.list(directory).map((name) => `${directory}/${name}`));
@@ -54,27 +53,35 @@ function formatList(key: string, names: readonly string[]): readonly string[] {
   return names.length === 0 ? [] : [`${key}-count=${names.length}`, `${key}=${value}`];
 }
 
-function selectUpdates({ member, args }: Call) {
+/** Mirrors `print_update_records`. */
+function listUpdateRecords({ member }: Call) {
   const packages = getPackages(member);
   const { offers, installed } = packages;
   const choice = { offers, isAllowed: (offer) => !isClusterPackage(offer) };
-  const [pending, allowed] = [selectPackages(packages, { offers }), selectPackages(packages, choice)];
-  const names = listNames(allowed.filter(({ isSecurity }) => isSecurity || args.security === undefined));
+  const [possible, allowed] = [selectPackages(packages, { offers }), selectPackages(packages, choice)];
+  const format = ({ name, version }: PackageOffer): string => `${name} ${installed[name]?.version ?? '-'} ${version}`;
+  const newer = [...new Set([...listUpgradable(packages), ...allowed])];
+  const records = [
+    ...possible.map((offer) => `possible ${format(offer)}`),
+    ...allowed.map((offer) => `allowed ${format(offer)}`),
+    ...newer.filter(({ name }) => installed[name]?.isHeld).map(({ name }) => `held ${name}`),
+    ...newer.filter(isClusterPackage).map(({ name }) => `cluster ${name}`),
+    ...newer.map(
+      ({ name, version, isSecurity }) => `version ${name} ${version} 500 candidate${isSecurity ? ' security' : ''}`,
+    ),
+  ];
+  return { records, choice, allowed, format };
+}
+
+function selectUpdates(call: Call) {
+  const packages = getPackages(call.member);
+  const { records, choice, allowed, format } = listUpdateRecords(call);
+  const names = listNames(allowed.filter(({ isSecurity }) => isSecurity || call.args.security === undefined));
   const selected = selectPackages(packages, { ...choice, names });
-  const explain = (offer: PackageOffer): string => {
-    if (!pending.includes(offer)) return 'held';
-    if (isClusterPackage(offer)) return 'cluster';
-    return allowed.includes(offer) ? 'not-security' : 'dependent';
-  };
   const lines = [
-    ...selected.map((offer) => {
-      const { version: from = '-', service } = installed[offer.name] ?? {};
-      const traits = `${formatKind(offer)} ${service === undefined ? 'idle' : 'loaded'}`;
-      return `package ${offer.name} ${from} ${offer.version} ${hashPackageFile(offer)} ${traits}`;
-    }),
-    ...listUpgradable(packages)
-      .filter((offer) => !selected.includes(offer))
-      .map((offer) => `left-out ${offer.name} ${formatKind(offer)} ${explain(offer)}`),
+    ...selected.map((offer) => `selected ${format(offer)} ${hashPackageFile(offer)}`),
+    ...selected.filter(({ name }) => packages.installed[name]?.service).map(({ name }) => `loaded ${name}`),
+    ...records,
   ];
   return { selected, lines };
 }
@@ -96,7 +103,8 @@ function stageUpdates(call: Call): Answer {
     for (const offer of selected) disk.write(`${ARCHIVES}/${getPackageFileName(offer)}`, formatPackageFile(offer));
     if (selected.length > 0) disk.write(MANIFEST, JSON.stringify(selected));
   }
-  return { outcome: `done packages=${selected.length} security-sources=1`, output: lines.join('\n') };
+  const security = args.security === undefined ? '' : ' security=yes';
+  return { outcome: `done packages=${selected.length} security-sources=1${security}`, output: lines.join('\n') };
 }
 
 function removeStagedUpdates({ member, disk }: Call): string {
@@ -143,7 +151,8 @@ async function awaitInstaller(call: Call): Promise<string> {
   if (!(await call.until(() => !packages.isInstalling, POLL_WAIT_S))) return stillPending(call, 'apt-running');
   if (packages.error === null) return reportInstalled(call);
   if (packages.error === 'interrupted') return 'failed reason=updates-interrupted';
-  const reason = packages.error.includes('No space left on device') ? 'updates-no-space' : 'updates-failed';
+  const failure = /dkms|module build/.test(packages.error) ? 'updates-dkms' : 'updates-failed';
+  const reason = packages.error.includes('No space left on device') ? 'updates-no-space' : failure;
   return `failed reason=${reason} ${formatAptError(packages.error)}`;
 }
 
@@ -170,15 +179,12 @@ async function installUpdates(call: Call): Promise<string> {
   return awaitInstaller(call);
 }
 
-function tidyUpdates(call: Call): string {
+function tidyUpdates(call: Call): Answer {
   const { member, disk, args } = call;
   if (args.mode === 'check') return listStagedFiles(disk).length === 0 ? 'done' : 'not-done';
   const outcome = removeStagedUpdates(call);
   if (outcome !== 'done' || member.faults.store !== 'answers') return outcome;
-  const pending = listUpgradable(getPackages(member));
-  if (pending.length === 0) return 'done pending-count=0';
-  const security = pending.filter(({ isSecurity }) => isSecurity).length;
-  return ['done', ...formatList('pending', listNames(pending).toSorted()), `security=${security}`].join(' ');
+  return { outcome: 'done counted=yes', output: listUpdateRecords(call).records.join('\n') };
 }
 
 export const UPDATE_COMMANDS: Readonly<Record<string, (call: Call) => Answer | Promise<Answer>>> = {

@@ -4,7 +4,7 @@
  */
 import { describe, expect, test } from 'vitest';
 import { hashPackageList } from '../../src/domain/plan/operations/host-updates.ts';
-import { parseStagedUpdates } from '../../src/lxd/parse/staged-updates.ts';
+import { parseRemainingUpdates, parseStagedUpdates } from '../../src/lxd/parse/staged-updates.ts';
 import type { PackageOffer } from '../../src/simulator/model/types.ts';
 import { UPDATES } from '../../src/simulator/update-scenarios.ts';
 import { hasProgram } from '../support/runner/programs.ts';
@@ -45,8 +45,8 @@ describe.skipIf(!hasProgram('apt-get')).for(Object.keys(HOSTS))('%s', (name) => 
       'sudo 1.9.15-3 1.9.15-4 true false',
     ]);
     expect(leftOut).toEqual([
-      'ceph-common true cluster',
-      'qemu-block-extra false dependent',
+      'ceph-common true cluster cluster',
+      'qemu-block-extra false dependent dependent',
       'tzdata false not-security',
     ]);
     expect(await verify()).toEqual({ status: 'done' });
@@ -57,12 +57,13 @@ describe.skipIf(!hasProgram('apt-get')).for(Object.keys(HOSTS))('%s', (name) => 
       'kept-count': '1',
       kept: '/etc/sudoers.dpkg-dist',
     });
-    expect((await send(host, 'tidy-updates')).result).toEqual({
-      status: 'done',
-      'pending-count': '3',
-      pending: 'ceph-common,qemu-block-extra,tzdata',
-      security: '1',
-    });
+    const tidied = await send(host, 'tidy-updates');
+    expect(tidied.result).toEqual({ status: 'done', counted: 'yes' });
+    expect(parseRemainingUpdates(tidied.stdout).updates).toEqual([
+      { name: 'ceph-common', isSecurity: true, obstacle: 'cluster' },
+      { name: 'qemu-block-extra', isSecurity: false, obstacle: 'dependent' },
+      { name: 'tzdata', isSecurity: false, obstacle: null },
+    ]);
     expect(await verify()).toEqual({ status: 'refused', reason: 'updates-gone' });
     expect((await send(host, 'unstage-updates')).result).toEqual({ status: 'already' });
   });
@@ -71,7 +72,7 @@ describe.skipIf(!hasProgram('apt-get')).for(Object.keys(HOSTS))('%s', (name) => 
     const host = await open(UPDATES.kernel);
     const { install, verify } = await stage(host);
     host.setDkmsFault(true);
-    const failure = { status: 'failed', reason: 'updates-failed', error: expect.stringContaining('module~build') };
+    const failure = { status: 'failed', reason: 'updates-dkms', error: expect.stringContaining('module~build') };
     expect(await install()).toMatchObject(failure);
     expect(await install({ mode: 'check' })).toMatchObject(failure);
     expect((await send(host, 'stage-updates', { preview: 'yes' })).result.reason).toBe('dpkg-unfinished');

@@ -77,6 +77,14 @@ export function createRegistry(version: string): MetricsRegistry {
     'member',
     'scope',
   );
+  const leftOutUpdates = gauge(
+    'left_out_security_update',
+    'A security update that update-hosts cannot install; the value is always 1',
+    'cluster',
+    'member',
+    'package',
+    'obstacle',
+  );
   const unknownUpdates = gauge(
     'pending_updates_unknown',
     'Why the pending updates are unknown; the value is always 1',
@@ -140,6 +148,7 @@ export function createRegistry(version: string): MetricsRegistry {
     silenced,
     updates,
     securityUpdates,
+    leftOutUpdates,
     unknownUpdates,
     securitySince,
     rebootSince,
@@ -175,6 +184,8 @@ export function createRegistry(version: string): MetricsRegistry {
       unknownUpdates.set({ ...labels, reason: pending.reason }, 1);
       return;
     }
+    for (const { name, obstacle } of pending.securityUpdates)
+      if (obstacle !== null) leftOutUpdates.set({ ...labels, package: name, obstacle }, 1);
     for (const [scope, { total, security }] of Object.entries(pending.counts)) {
       updates.set({ ...labels, scope }, total);
       securityUpdates.set({ ...labels, scope }, security);

@@ -2,7 +2,7 @@
 import * as z from 'zod';
 import type { ClusterName } from '../../domain/common/ids.ts';
 import { parseJson } from '../../domain/common/json.ts';
-import { type HostUpdatesReadings, UPDATE_SCOPES } from '../../domain/observation/host-updates.ts';
+import { type HostUpdatesReadings, UPDATE_OBSTACLES } from '../../domain/observation/host-updates.ts';
 import { META_KEYS } from '../../ports/meta-keys.ts';
 import type { Store } from '../../ports/store.ts';
 import { lenientRecord } from '../context/stored-schemas.ts';
@@ -15,7 +15,9 @@ export interface ReadingStorage {
 const APT_ANSWER = z.discriminatedUnion('kind', [
   z.object({
     kind: z.literal('listed'),
-    packages: z.array(z.object({ name: z.string(), isSecurity: z.boolean(), scope: z.enum(UPDATE_SCOPES) })),
+    updates: z.array(
+      z.object({ name: z.string(), isSecurity: z.boolean(), obstacle: z.enum(UPDATE_OBSTACLES).nullable() }),
+    ),
     lists: z.array(z.object({ date: z.number(), validUntil: z.number().nullable() })),
   }),
   z.object({ kind: z.literal('failed'), text: z.string() }),
@@ -24,7 +26,7 @@ const APT_ANSWER = z.discriminatedUnion('kind', [
 export const STORED_READINGS: z.ZodType<HostUpdatesReadings> = lenientRecord(
   z.object({
     triedAt: z.number(),
-    apt: z.object({ stamp: z.string(), at: z.number(), answer: APT_ANSWER }).nullable(),
+    apt: z.object({ stamp: z.string(), at: z.number(), answer: APT_ANSWER }).nullable().catch(null),
     services: z
       .object({ stamp: z.string().nullable(), bootId: z.string().nullable(), outdated: z.array(z.string()) })
       .nullable(),

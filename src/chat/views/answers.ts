@@ -27,9 +27,9 @@ export function refusalMessage(
   actions: readonly Action[] = [],
 ): Message {
   const texts = refusal.reasons.map((reason) => reason.text);
-  // The user must choose one of these runs, so show all of them.
-  const isChoice = refusal.reasons.every(({ code }) => code === 'ambiguous-run');
-  const shown = isChoice ? texts : takeFitting(texts, MAX_CARD_LINES.refusal - 3);
+  // The user must choose one of these runs, or repair each of these members, so show all of them.
+  const needsAll = refusal.reasons.every(({ code }) => code === 'ambiguous-run' || code === 'not-staged');
+  const shown = needsAll ? texts : takeFitting(texts, MAX_CARD_LINES.refusal - 3);
   const more = texts.length - shown.length;
   const authorized = AUTHORIZATION_CODES.has(refusal.reasons[0]?.code ?? '')
     ? (refusal.reasons.find((reason) => (reason.named ?? []).length > 0)?.named ?? [])

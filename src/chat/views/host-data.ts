@@ -24,7 +24,11 @@ export function plannedHostsData(plan: Plan): Pick<PlanData, 'hosts'> {
 
 export function hostResultsData(run: Run): Pick<RunData, 'hosts'> {
   const hosts = describeHosts(run.plan)?.map((host) => {
-    const { reboot, installation, pending } = readHostResult(run.steps, host.member);
+    const { reboot, installation, pending: counted, remaining } = readHostResult(run.steps, host.member);
+    const securityUpdates = remaining.updates
+      .filter(({ isSecurity }) => isSecurity)
+      .map(({ name, obstacle }) => ({ name, obstacle }));
+    const pending = counted && { ...counted, securityUpdates, failedSources: remaining.failedSources };
     const reversion = findReversion(run, host.member);
     const reverted = reversion === undefined ? null : { kernel: reversion.kernel, packages: reversion.packages };
     const unused = listUnusedKernels(run).find(({ member }) => member === host.member);
@@ -36,17 +40,25 @@ export function hostResultsData(run: Run): Pick<RunData, 'hosts'> {
 
 export function updatesData({ operation }: Plan): Pick<PlanData, 'updates'> {
   if (operation === undefined || !('updates' in operation.details)) return {};
-  const updates = operation.details.updates.map(({ member, packages, leftOut, hasSecuritySource }) => ({
-    member,
-    packages: packages.map(({ name, from, version, sha256, isSecurity }) => ({
-      name,
-      from,
-      version,
-      sha256,
-      security: isSecurity,
-    })),
-    leftOut: leftOut.map(({ name, isSecurity, reason }) => ({ name, security: isSecurity, reason })),
-    hasSecuritySource,
-  }));
+  const updates = operation.details.updates.map(
+    ({ member, packages, leftOut, hasSecuritySource, failedSources = [] }) => ({
+      member,
+      packages: packages.map(({ name, from, version, sha256, isSecurity }) => ({
+        name,
+        from,
+        version,
+        sha256,
+        security: isSecurity,
+      })),
+      leftOut: leftOut.map(({ name, isSecurity, reason, obstacle = null }) => ({
+        name,
+        security: isSecurity,
+        reason,
+        obstacle,
+      })),
+      failedSources,
+      hasSecuritySource,
+    }),
+  );
   return { updates };
 }

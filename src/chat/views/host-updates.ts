@@ -25,6 +25,8 @@ export function hostUpdatesData(host: HostUpdates): StatusData['hosts'][number] 
   return {
     member: host.member,
     updates: pending.kind === 'known' ? pending.counts : null,
+    securityUpdates:
+      pending.kind === 'known' ? pending.securityUpdates.map(({ name, obstacle }) => ({ name, obstacle })) : null,
     updatesUnknown: pending.kind === 'unknown' ? pending.reason : null,
     listsDate: 'listsDate' in pending ? isoTime(pending.listsDate) : null,
     securityUpdatesSince: securitySince === null ? null : isoTime(securitySince),

@@ -22,6 +22,7 @@ const LEFTOVERS: ReadonlySet<RunEvent['code']> = new Set([
   'update-reverted',
   'update-suspected',
   'kernel-unused',
+  'reboot-left',
   'copies-left',
   'quorum-unfinished',
   'host-not-back',

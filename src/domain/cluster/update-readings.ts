@@ -34,11 +34,11 @@ export function findDueExtent(
   host: MemberObservation,
   caller: ReadingCaller,
 ): ReadingExtent | null {
-  const { aptStamp, overload, unfinishedPackages } = host.facts ?? {};
+  const { aptStamp, overload, program, unfinishedPackages } = host.facts ?? {};
   if (aptStamp === undefined || overload !== undefined || unfinishedPackages?.isBusy === true) return null;
   const reading = findReading(cluster, host);
   const ageMs = Math.abs(host.at - (reading?.triedAt ?? -Infinity));
-  if (aptStamp !== null) {
+  if (aptStamp !== null && program?.isCurrent !== false) {
     if (reading?.apt?.stamp !== aptStamp) return 'all';
     if (reading.apt.answer.kind === 'failed' && Math.abs(host.at - reading.apt.at) >= RETRY_MS) return 'all';
   }
@@ -59,7 +59,7 @@ export function advanceReading(
   // Lists that are missing offer no updates, which does not mean that they were installed.
   const waiting =
     apt?.kind === 'listed' && apt.lists.length > 0
-      ? apt.packages.filter(({ isSecurity, scope }) => isSecurity && scope === 'host').map(({ name }) => name)
+      ? apt.updates.filter(({ isSecurity }) => isSecurity).map(({ name }) => name)
       : [...known.keys()];
   // Only root can see which files a service has loaded.
   const outdated = program?.uid === 0 ? outdatedServices : null;

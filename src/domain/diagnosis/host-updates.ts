@@ -5,7 +5,13 @@
  */
 import type { MemberName } from '../common/ids.ts';
 import { findRebootDueSince, needsReboot } from './shared/reboot-need.ts';
-import type { HostUpdatesReading, PendingPackage, SecurityLists, UpdateScope } from '../observation/host-updates.ts';
+import {
+  getScope,
+  type HostUpdatesReading,
+  type PendingPackage,
+  type SecurityLists,
+  type UpdateScope,
+} from '../observation/host-updates.ts';
 import type { ClusterObservation, MemberObservation } from '../observation/observation.ts';
 import { DAY_MS } from '../time/units.ts';
 import { areServicesRead, findReading, listOutdatedServices } from '../cluster/update-readings.ts';
@@ -35,7 +41,12 @@ export type UnknownUpdates =
   | { readonly kind: 'unknown'; readonly reason: 'stale-lists'; readonly listsDate: number };
 
 type PendingUpdates =
-  | { readonly kind: 'known'; readonly counts: Readonly<Record<UpdateScope, UpdateCount>>; readonly listsDate: number }
+  | {
+      readonly kind: 'known';
+      readonly counts: Readonly<Record<UpdateScope, UpdateCount>>;
+      readonly securityUpdates: readonly PendingPackage[];
+      readonly listsDate: number;
+    }
   | UnknownUpdates;
 
 export interface HostUpdates {
@@ -73,9 +84,9 @@ export function listHostUpdates(cluster: ClusterObservation): readonly HostUpdat
 function assessPending({ facts, at }: MemberObservation, reading: HostUpdatesReading | undefined): PendingUpdates {
   if (facts === null) return { kind: 'unknown', reason: 'unreachable' };
   if (facts.aptStamp === null) return { kind: 'unknown', reason: 'no-apt' };
-  if (facts.aptStamp === undefined)
-    return { kind: 'unknown', reason: facts.program?.isCurrent === false ? 'program-outdated' : 'not-read' };
-  if (reading?.apt?.stamp !== facts.aptStamp) return { kind: 'unknown', reason: 'not-read' };
+  if (facts.program?.isCurrent === false) return { kind: 'unknown', reason: 'program-outdated' };
+  if (facts.aptStamp === undefined || reading?.apt?.stamp !== facts.aptStamp)
+    return { kind: 'unknown', reason: 'not-read' };
   const { answer } = reading.apt;
   if (answer.kind === 'failed') return { kind: 'unknown', reason: 'read-failed', error: answer.text };
   // A further suite, such as one of Ubuntu Pro, can go for weeks without a new release file.
@@ -83,11 +94,12 @@ function assessPending({ facts, at }: MemberObservation, reading: HostUpdatesRea
   if (newest === undefined) return { kind: 'unknown', reason: 'no-lists' };
   if (isStale(newest, at)) return { kind: 'unknown', reason: 'stale-lists', listsDate: newest.date };
   const counts = {
-    host: countUpdates(answer.packages, 'host'),
-    cluster: countUpdates(answer.packages, 'cluster'),
-    held: countUpdates(answer.packages, 'held'),
+    host: countUpdates(answer.updates, 'host'),
+    cluster: countUpdates(answer.updates, 'cluster'),
+    held: countUpdates(answer.updates, 'held'),
   };
-  return { kind: 'known', counts, listsDate: newest.date };
+  const securityUpdates = answer.updates.filter(({ isSecurity }) => isSecurity);
+  return { kind: 'known', counts, securityUpdates, listsDate: newest.date };
 }
 
 function isStale({ date, validUntil }: SecurityLists, now: number): boolean {
@@ -95,6 +107,6 @@ function isStale({ date, validUntil }: SecurityLists, now: number): boolean {
 }
 
 function countUpdates(packages: readonly PendingPackage[], scope: UpdateScope): UpdateCount {
-  const inScope = packages.filter((pending) => pending.scope === scope);
+  const inScope = packages.filter((pending) => getScope(pending) === scope);
   return { total: inScope.length, security: inScope.filter(({ isSecurity }) => isSecurity).length };
 }

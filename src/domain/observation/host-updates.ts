@@ -1,13 +1,37 @@
 /** What Lockstep has read about a host's pending updates. A reading outlasts the probe, because it is expensive. */
 
-/** `update-hosts` installs only those of the scope `host`. `held` includes phased and kept-back packages. */
+/** `update-hosts` installs only those of the scope `host`. `held` has all that apt itself keeps back. */
 export const UPDATE_SCOPES = ['host', 'cluster', 'held'] as const;
 export type UpdateScope = (typeof UPDATE_SCOPES)[number];
+
+/** Public names of why `update-hosts` does not install an update. `docs/monitoring.md` explains each. */
+export const UPDATE_OBSTACLES = [
+  'cluster',
+  'dependent',
+  'hold',
+  'pin',
+  'phase',
+  'dependency',
+  'source',
+  'no-metapackage',
+] as const;
+export type UpdateObstacle = (typeof UPDATE_OBSTACLES)[number];
 
 export interface PendingPackage {
   readonly name: string;
   readonly isSecurity: boolean;
-  readonly scope: UpdateScope;
+  readonly obstacle: UpdateObstacle | null;
+}
+
+export function getScope({ obstacle }: PendingPackage): UpdateScope {
+  if (obstacle === null) return 'host';
+  return obstacle === 'cluster' || obstacle === 'dependent' ? 'cluster' : 'held';
+}
+
+/** What a host still lacks at the end of a run. The sources' names are untrusted member output. */
+export interface RemainingUpdates {
+  readonly updates: readonly PendingPackage[];
+  readonly failedSources: readonly string[];
 }
 
 /** The dates in a security suite's release file. */
@@ -17,7 +41,7 @@ export interface SecurityLists {
 }
 
 export type AptAnswer =
-  | { readonly kind: 'listed'; readonly packages: readonly PendingPackage[]; readonly lists: readonly SecurityLists[] }
+  | { readonly kind: 'listed'; readonly updates: readonly PendingPackage[]; readonly lists: readonly SecurityLists[] }
   /** `text` is untrusted member output. */
   | { readonly kind: 'failed'; readonly text: string };
 
@@ -40,7 +64,7 @@ export interface HostUpdatesReading {
     readonly bootId: string | null;
     readonly outdated: readonly string[];
   } | null;
-  /** When each security update of the scope `host` was first listed, by package name. */
+  /** When each security update was first listed, by package name. */
   readonly securitySince: Readonly<Record<string, number>>;
 }
 

@@ -634,6 +634,8 @@ export interface MemberFacts extends ServiceFacts {
   readonly bootId?: string;
   /** Whether `/var/run/reboot-required` exists. Absent if it was not checked. */
   readonly isRebootRequired?: boolean;
+  /** The packages in `/var/run/reboot-required.pkgs`. Absent if there are none. */
+  readonly rebootRequiredBy?: readonly string[];
   /** The running kernel and those in `/boot`, with times on the member's clock. Absent if either could not be read. */
   readonly kernels?: Kernels;
   /** Absent unless the member has the snap, a kernel in `/boot`, and ZFS loaded. */

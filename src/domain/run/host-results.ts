@@ -1,5 +1,6 @@
 /** What the steps of `update-hosts` and `reboot` have reported about each host. */
 import type { MemberName } from '../common/ids.ts';
+import type { RemainingUpdates } from '../observation/host-updates.ts';
 import type { StepKind } from '../plan/step-kinds.ts';
 import type { RunEvent } from '../timeline/event-payloads.ts';
 import type { SkipReason } from '../timeline/run-details.ts';
@@ -30,6 +31,8 @@ export interface HostResult {
   readonly installation: Installation | null;
   /** What is pending after the run. Null if it was not counted. */
   readonly pending: (NameList & { readonly security: number }) | null;
+  /** The same with each package's reason. Empty if it was not counted, and for a run of 0.8.0. */
+  readonly remaining: RemainingUpdates;
 }
 
 type Values = Readonly<Record<string, string>>;
@@ -37,7 +40,7 @@ type Values = Readonly<Record<string, string>>;
 export function readHostResult(steps: readonly StepRecord[], member: MemberName): HostResult {
   const findDone = (kind: StepKind): StepRecord | undefined =>
     steps.find((step) => step.member === member && getStepKind(step) === kind && step.state === 'done');
-  const [installed, tidied] = [readValues(findDone('install-updates')), readValues(findDone('tidy-updates'))];
+  const installed = readValues(findDone('install-updates'));
   return {
     member,
     reboot: readReboot(findDone('reboot')),
@@ -50,11 +53,21 @@ export function readHostResult(steps: readonly StepRecord[], member: MemberName)
             skipped: readNames(installed, 'skipped'),
             kept: readNames(installed, 'kept'),
           },
-    pending:
-      tidied['pending-count'] === undefined
-        ? null
-        : { ...readNames(tidied, 'pending'), security: Number(tidied['security'] ?? 0) },
+    ...readPending(findDone('tidy-updates')),
   };
+}
+
+function readPending(record: StepRecord | undefined): Pick<HostResult, 'pending' | 'remaining'> {
+  if (record?.note?.code === 'counted') {
+    const { updates, failedSources } = record.note;
+    const names = [...new Set(updates.map(({ name }) => name))];
+    const security = new Set(updates.filter(({ isSecurity }) => isSecurity).map(({ name }) => name)).size;
+    return { pending: { count: names.length, names, security }, remaining: { updates, failedSources } };
+  }
+  // 0.8.0 stored only the counts and the first names.
+  const values = readValues(record);
+  const counted = { ...readNames(values, 'pending'), security: Number(values['security'] ?? 0) };
+  return { pending: 'pending-count' in values ? counted : null, remaining: { updates: [], failedSources: [] } };
 }
 
 export function listUnusedKernels({ explanation }: Pick<Run, 'explanation'>): RunEvent<'kernel-unused'>['hosts'] {

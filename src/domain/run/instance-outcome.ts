@@ -137,7 +137,8 @@ function withoutSkippedHosts<Details extends RebootTypes['details']>(details: De
     memberNames(details.hosts).filter((member) => readHostResult(steps, member).reboot === why);
   const notNeeded = [...details.notNeeded, ...listSkipped('not-due')];
   const needUnknown = [...(details.needUnknown ?? []), ...listSkipped('not-decidable')];
-  const hosts = details.hosts.filter(({ member }) => !notNeeded.includes(member) && !needUnknown.includes(member));
+  const skipped = new Set([...notNeeded, ...needUnknown, ...listSkipped('not-planned')]);
+  const hosts = details.hosts.filter(({ member }) => !skipped.has(member));
   return { ...details, hosts, notNeeded, needUnknown };
 }
 

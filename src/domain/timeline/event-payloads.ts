@@ -7,6 +7,7 @@ import type { UnfinishedQuorumRecovery } from '../plan/operations/recover-quorum
 import type { RefusalCode } from '../finding/refusal-codes.ts';
 import type { RunType } from '../common/operation-names.ts';
 import type { ClusterName, MemberName, RunId, IncidentId } from '../common/ids.ts';
+import type { RebootCause } from '../diagnosis/shared/reboot-need.ts';
 import type { AccessMode, ChangeWindow } from '../observation/cluster-config.ts';
 import type { ApprovalCountParams } from './access-params.ts';
 import type { NextCommand } from '../plan/actions.ts';
@@ -339,6 +340,9 @@ interface OutcomeEvents {
   /** `stopped` have no process on any member that was read, and `unread` are the other members. */
   instances: { readonly differing: readonly InstanceDifference[] } & Record<'stopped' | 'unread', readonly string[]>;
   'kernel-unused': { readonly hosts: readonly (UnusedKernel & { readonly member: MemberName })[] };
+  'rebooted-for': { readonly hosts: readonly (RebootCause & { readonly member: MemberName })[] };
+  /** These hosts need a reboot that the plan did not announce. */
+  'reboot-left': RunEventFields['rebooted-for'] & { readonly cluster: ClusterName };
   'not-in-step': {
     readonly title: string;
     readonly next: string;

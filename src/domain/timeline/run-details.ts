@@ -8,6 +8,7 @@ import type { ClusterName, MemberName } from '../common/ids.ts';
 import type { DaemonPhase, Reachability } from '../observation/observation.ts';
 import type { ChangedFact } from '../plan/plan-params.ts';
 import type { RefusalParams } from '../plan/refusal-params.ts';
+import type { RemainingUpdates } from '../observation/host-updates.ts';
 import type { HostComparison } from './host-comparison.ts';
 
 /** The API extension count and schema version in a member's row of the nodes table. */
@@ -138,12 +139,14 @@ export type Rejection =
   /** Lockstep sent a script in `shell` access mode, but its key can only run `lockstep-member`. */
   | { readonly reason: 'forced-command' };
 
-/** `not-decidable`: it is unknown whether a reboot was due. */
-export type SkipReason = 'not-due' | 'not-decidable';
+/** `not-decidable`: it is unknown whether a reboot was due. `not-planned`: one was, but the plan announced none. */
+export type SkipReason = 'not-due' | 'not-decidable' | 'not-planned';
 
 export type StepNote =
   /** The result line that the step's script printed last: a status, and values that are untrusted member output. */
   | { readonly code: 'answer'; readonly status: string; readonly values: Readonly<Record<string, string>> }
+  /** What `tidy-updates` has counted. */
+  | ({ readonly code: 'counted' } & RemainingUpdates)
   /** The step's script exited without printing a result line. */
   | { readonly code: 'exit'; readonly exit: number }
   | {

@@ -32,6 +32,7 @@ import {
 import { getMessages } from '../../procedures/index.ts';
 import { getPackaging } from '../../domain/observation/packaging.ts';
 import { isUnverified } from '../../domain/finding/finding.ts';
+import { reportRebootCauses } from '../execution/reboot-causes.ts';
 import { reportUnusedKernels } from '../execution/updated-hosts.ts';
 
 /**
@@ -55,14 +56,14 @@ export async function completeVerifiedRun(context: RunContext, { run, snapshot }
   const instances = compareInstances(run, snapshot.observation, record);
   const changes = reportInstanceChanges({ ...run, plan: withoutSkippedStages(run) }, evidence);
   const remaining = reportRemainingProblem(run.plan, diagnosis);
-  const kernels = reportUnusedKernels(run, snapshot.observation);
+  const boots = [...(await reportRebootCauses(context, run)), ...reportUnusedKernels(run, snapshot.observation)];
   const summary = [
     ...buildVerifiedSummary(context, { ...run, explanation: instances }, holdsRefreshes),
     ...instances,
     ...reportDowntime(run),
     ...reportHealing(withoutSkippedStages(run)),
     ...changes,
-    ...kernels,
+    ...boots,
     ...remaining,
     ...remainingSettings,
   ];
@@ -72,7 +73,7 @@ export async function completeVerifiedRun(context: RunContext, { run, snapshot }
   const leftovers = await releaseMembers(context, run);
   const undone = run.plan.undoes === undefined ? null : await deps.store.findRun(run.plan.undoes.run);
   const found = overrides.length === 0 ? remaining : [summarizeFindings(diagnosis.findings, getPackaging(diagnosis))];
-  const notes = [...found, ...kernels, ...instances, ...changes];
+  const notes = [...found, ...boots, ...instances, ...changes];
   const transition = await journal.transition({
     from: ['running'],
     to: state,

@@ -41,10 +41,10 @@ export async function runSteps(
 ): Promise<{ readonly kind: 'done' | 'incomplete' | 'skipped' | 'deferred' } | ClosedGate> {
   const stage = steps[0]?.stage;
   // Lockstep may have stopped while it recorded the skipped steps.
-  if (stage !== undefined && getStageDecision(run, stage) === 'skipped') return skipStages(context, stage, []);
+  if (stage !== undefined && getStageDecision(run, stage) === 'skipped') return skipStages(context, stage, new Map());
   const results = await Promise.all(steps.map((step) => runStep(context, run, step)));
   const gate = results.find((result) => typeof result !== 'string');
-  if (gate?.kind === 'skipped' && stage !== undefined) return skipStages(context, stage, gate.undecidable);
+  if (gate?.kind === 'skipped' && stage !== undefined) return skipStages(context, stage, gate.reasons);
   if (gate?.kind === 'closed') return gate;
   if (results.includes('deferred')) return { kind: 'deferred' };
   return { kind: results.every((result) => result === 'done') ? 'done' : 'incomplete' };

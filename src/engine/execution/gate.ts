@@ -8,6 +8,7 @@ import { type MemberName, memberNames } from '../../domain/common/ids.ts';
 import { risksSecondCopy } from '../../domain/finding/finding.ts';
 import { OPERATION_WAIT_MS } from '../../domain/maintenance/running-operations.ts';
 import type { RunEvent } from '../../domain/timeline/event-payloads.ts';
+import type { SkipReason } from '../../domain/timeline/run-details.ts';
 import { checkStageGate, checkStopGate } from '../../planner/plan-operation.ts';
 import type { RunInstanceRecord } from '../../domain/run/instance-record.ts';
 import type { Run } from '../../domain/run/run.ts';
@@ -39,6 +40,7 @@ import { buildPlanInput, reprobeForPlan, type RunSnapshot } from '../reprobe.ts'
 import type { RunContext } from '../run-context.ts';
 import { readProcedure } from '../../domain/plan/plan.ts';
 import { getPackaging } from '../../domain/observation/packaging.ts';
+import { recordRebootCauses } from './reboot-causes.ts';
 import { updateInstanceRecord } from './stored-instance-record.ts';
 import { checkFinishedHosts } from './updated-hosts.ts';
 
@@ -51,10 +53,10 @@ export interface ClosedGate {
   readonly why: readonly RunEvent[];
 }
 
-/** No reboot is due for the step's stage. For the members in `undecidable`, that is unknown. */
+/** The hosts of the step's stage do not reboot. */
 export interface SkippedGate {
   readonly kind: 'skipped';
-  readonly undecidable: readonly MemberName[];
+  readonly reasons: ReadonlyMap<MemberName, SkipReason>;
 }
 
 type GateResult =
@@ -100,10 +102,11 @@ export async function awaitGate(context: RunContext, run: Run, step: Step): Prom
     if (draining.aborted || (await journal.read()).abortRequestedBy !== null) return { kind: 'interrupted' };
     const waitedMs = now - (closedAt ?? now);
     const input = { ...buildPlanInput(context, run, snapshot), approved: run.plan, gateWaitedMs: waitedMs };
-    const undecidable = candidates === undefined ? null : findSkippable(buildPlannerContext(input), candidates);
-    if (undecidable !== null) {
+    if (candidates !== undefined) await recordRebootCauses(context, candidates, input);
+    const skippable = candidates === undefined ? null : findSkippable(buildPlannerContext(input), candidates);
+    if (skippable !== null) {
       if (closedAt !== undefined) await showWait(context, null);
-      return { kind: 'skipped', undecidable };
+      return { kind: 'skipped', reasons: skippable };
     }
     if (isCheckpoint && closedAt === undefined) {
       const why = await checkPermission(context, run, { scope: 'all', at: deps.clock.nowMs() });

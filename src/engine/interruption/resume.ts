@@ -31,6 +31,7 @@ import type { RunContext } from '../run-context.ts';
 import { checkApprovedCode } from './approved-code.ts';
 import { getPackaging } from '../../domain/observation/packaging.ts';
 import { listHostReports } from '../../domain/run/reverted-updates.ts';
+import { reportRebootCauses } from '../execution/reboot-causes.ts';
 import { reportUnusedKernels } from '../execution/updated-hosts.ts';
 
 export async function applyOperatorDecision(context: RunContext, request: ResumeRequest): Promise<Run> {
@@ -140,6 +141,7 @@ async function acceptFinalState(context: RunContext, run: Run, { by }: ResumeReq
     { code: 'end-accepted', by },
     summarizeFindings(diagnosis.findings, getPackaging(diagnosis)),
     ...listHostReports(run),
+    ...(await reportRebootCauses(context, run)),
     ...reportUnusedKernels(run, observation),
     ...compareInstances(run, observation, await updateInstanceRecord(context.deps.store, run, observation)),
     ...listManualOverrides(STEP_TYPES, run),

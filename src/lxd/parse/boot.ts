@@ -7,7 +7,7 @@ import { getPartText, type ProbeParts } from './part.ts';
 
 export type BootFacts = Pick<
   MemberFacts,
-  'bootId' | 'isRebootRequired' | 'kernels' | 'snapZfs' | 'unfinishedPackages' | 'aptStamp'
+  'bootId' | 'isRebootRequired' | 'rebootRequiredBy' | 'kernels' | 'snapZfs' | 'unfinishedPackages' | 'aptStamp'
 >;
 
 /** Like GRUB, it ignores the files that dpkg and administrators leave next to a kernel. */
@@ -77,6 +77,9 @@ function parseAptStamp(lines: readonly string[]): Pick<BootFacts, 'aptStamp'> {
 export function parseBoot(parts: ProbeParts, lines: readonly string[]): BootFacts {
   const bootId = findLineValue(lines, 'boot-id') ?? '';
   const rebootRequired = findLineValue(lines, 'reboot-required');
+  const requiredBy = lines.flatMap(
+    (line) => /^reboot-required-by ([a-z0-9][a-z0-9+.:-]{0,150})$/.exec(line)?.[1] ?? [],
+  );
   const [kernels, snapZfs] = [parseKernels(lines), parseSnapZfs(lines)];
   return {
     ...(kernels !== undefined && { kernels }),
@@ -85,5 +88,6 @@ export function parseBoot(parts: ProbeParts, lines: readonly string[]): BootFact
     ...parseAptStamp(lines),
     ...(/^[0-9a-f-]{36}$/.test(bootId) ? { bootId } : {}),
     ...(rebootRequired === null ? {} : { isRebootRequired: rebootRequired === 'yes' }),
+    ...(requiredBy.length > 0 && { rebootRequiredBy: [...new Set(requiredBy)] }),
   };
 }

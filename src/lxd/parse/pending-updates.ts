@@ -1,16 +1,11 @@
 /** Parses the output of the member command `pending-updates`. */
-import {
-  type AptAnswer,
-  type HostUpdatesAnswer,
-  type PendingPackage,
-  type SecurityLists,
-  UPDATE_SCOPES,
-} from '../../domain/observation/host-updates.ts';
+import type { AptAnswer, HostUpdatesAnswer, SecurityLists } from '../../domain/observation/host-updates.ts';
 import { clipText, splitLines } from './bytes.ts';
 import { getPartText, type ProbeParts } from './part.ts';
+import { listPendingPackages, parseUpdateRecords } from './update-records.ts';
 
 export function parseHostUpdates(parts: ProbeParts): HostUpdatesAnswer {
-  return { apt: parts.has('updates') ? parseAptAnswer(parts) : null, outdatedServices: parseOutdatedServices(parts) };
+  return { apt: parts.has('apt') ? parseAptAnswer(parts) : null, outdatedServices: parseOutdatedServices(parts) };
 }
 
 export function parseOutdatedServices(parts: ProbeParts): readonly string[] | null {
@@ -18,18 +13,11 @@ export function parseOutdatedServices(parts: ProbeParts): readonly string[] | nu
   return text.ok ? splitLines(text.value).map(clipText) : null;
 }
 
-/** apt's warnings are sent in place of an empty list, so other lines are ignored. */
 function parseAptAnswer(parts: ProbeParts): AptAnswer {
-  const text = getPartText(parts, 'updates');
+  const text = getPartText(parts, 'apt');
   if (!text.ok) return { kind: 'failed', text: /^E: .*/m.exec(text.error.text)?.[0] ?? text.error.text };
   const lines = splitLines(text.value);
-  return { kind: 'listed', packages: lines.flatMap(parsePackage), lists: lines.flatMap(parseLists) };
-}
-
-function parsePackage(line: string): readonly PendingPackage[] {
-  const [, name, origin, scopeName] = /^update (\S{1,200}) (security|other) (\S+)$/.exec(line) ?? [];
-  const scope = UPDATE_SCOPES.find((known) => known === scopeName);
-  return name === undefined || scope === undefined ? [] : [{ name, isSecurity: origin === 'security', scope }];
+  return { kind: 'listed', updates: listPendingPackages(parseUpdateRecords(lines)), lists: lines.flatMap(parseLists) };
 }
 
 function parseLists(line: string): readonly SecurityLists[] {

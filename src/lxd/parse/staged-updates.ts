@@ -1,19 +1,16 @@
-/** Parses the lines that the member command `stage-updates` prints before its result. */
-import {
-  type HostUpdates,
-  LEFT_OUT_REASONS,
-  type LeftOutPackage,
-  type StagedPackage,
-} from '../../domain/plan/operations/host-updates.ts';
+/** Parses the records that `stage-updates` and `tidy-updates` print before their result. */
+import type { PendingPackage, RemainingUpdates } from '../../domain/observation/host-updates.ts';
+import type { HostUpdates, LeftOutPackage, StagedPackage } from '../../domain/plan/operations/host-updates.ts';
 import { decodeText, splitLines } from './bytes.ts';
-
-/** Debian's syntax, which leaves no room for markup. A package of a foreign architecture has that after a colon. */
-const NAME = '[a-z0-9][a-z0-9+.:-]{0,150}';
-const VERSION = '[0-9A-Za-z.+:~-]{1,150}';
-const PACKAGE = new RegExp(
-  `^package (${NAME}) (${VERSION}) (${VERSION}) ([0-9a-f]{64}) (security|other) (loaded|idle)$`,
-);
-const LEFT_OUT = new RegExp(`^left-out (${NAME}) (security|other) ([a-z-]+)$`);
+import {
+  compareNames,
+  hasSecurityFix,
+  listPendingPackages,
+  type PackageRecords,
+  parseFailedSources,
+  parseUpdateRecords,
+  splitVersions,
+} from './update-records.ts';
 
 /** `values` are those of the result line. Returns null unless every package that they count could be read. */
 export function parseStagedUpdates(
@@ -21,25 +18,41 @@ export function parseStagedUpdates(
   values: Readonly<Record<string, string>>,
 ): Omit<HostUpdates, 'member'> | null {
   const lines = splitLines(decodeText(stdout));
-  const packages = lines.flatMap(parsePackage).toSorted(compareNames);
+  const records = parseUpdateRecords(lines);
+  const loaded = new Set(records.filter(({ kinds }) => kinds.has('loaded')).map(({ name }) => name));
+  const packages = records.flatMap((each) => describeSelected(each, loaded)).toSorted(compareNames);
   if (String(packages.length) !== values['packages']) return null;
-  const leftOut = lines.flatMap(parseLeftOut).toSorted(compareNames);
-  return { packages, leftOut, hasSecuritySource: values['security-sources'] !== '0' };
+  const selected = new Set(packages.map(({ name }) => name));
+  const leftOut = listPendingPackages(records)
+    .filter(({ name, obstacle }) => obstacle !== null || !selected.has(name))
+    .map((pending) => describeLeftOut(pending, values));
+  const failedSources = parseFailedSources(lines);
+  return {
+    packages,
+    leftOut,
+    hasSecuritySource: values['security-sources'] !== '0',
+    ...(failedSources.length > 0 && { failedSources }),
+  };
 }
 
-function parsePackage(line: string): readonly StagedPackage[] {
-  const [, name, from = '', version = '', sha256 = '', kind, use] = PACKAGE.exec(line) ?? [];
-  if (name === undefined) return [];
-  const traits = { isSecurity: kind === 'security', isLoaded: use === 'loaded' };
-  return [{ name, from: from === '-' ? null : from, version, sha256, ...traits }];
+function describeSelected(records: PackageRecords, loaded: ReadonlySet<string>): readonly StagedPackage[] {
+  const { name, selected } = records;
+  if (selected === undefined || !/^[0-9a-f]{64}$/.test(selected.sha256)) return [];
+  const isSecurity = hasSecurityFix(splitVersions(records).included);
+  return [{ name, ...selected, isSecurity, isLoaded: loaded.has(name.replace(/:.*/, '')) }];
 }
 
-function parseLeftOut(line: string): readonly LeftOutPackage[] {
-  const [, name, kind, word] = LEFT_OUT.exec(line) ?? [];
-  const reason = LEFT_OUT_REASONS.find((each) => each === word);
-  return name === undefined || reason === undefined ? [] : [{ name, isSecurity: kind === 'security', reason }];
+/** A package without an obstacle was excluded by the request, or dropped because the installer would not install it. */
+function describeLeftOut(pending: PendingPackage, values: Readonly<Record<string, string>>): LeftOutPackage {
+  const { name, isSecurity } = pending;
+  if (pending.obstacle === null && !isSecurity && values['security'] === 'yes')
+    return { name, isSecurity, reason: 'not-security' };
+  const obstacle = pending.obstacle ?? 'dependency';
+  const reason = obstacle === 'cluster' || obstacle === 'dependent' ? obstacle : 'held';
+  return { name, isSecurity, reason, obstacle };
 }
 
-function compareNames(a: { readonly name: string }, b: { readonly name: string }): number {
-  return a.name < b.name ? -1 : 1;
+export function parseRemainingUpdates(stdout: Uint8Array): RemainingUpdates {
+  const lines = splitLines(decodeText(stdout));
+  return { updates: listPendingPackages(parseUpdateRecords(lines)), failedSources: parseFailedSources(lines) };
 }

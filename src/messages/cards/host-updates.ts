@@ -1,8 +1,10 @@
 /** What the status card and the overview say about the hosts' pending updates. */
 import { assertNever } from '../../domain/common/assert-never.ts';
 import { groupBy } from '../../domain/common/group-by.ts';
+import type { MemberName } from '../../domain/common/ids.ts';
 import type { HostUpdates, UnknownUpdates, UpdateCount } from '../../domain/diagnosis/host-updates.ts';
-import type { UpdateScope } from '../../domain/observation/host-updates.ts';
+import type { PendingPackage, UpdateScope } from '../../domain/observation/host-updates.ts';
+import { listMissingFixes } from '../../procedures/update-hosts/missing-messages.ts';
 import { joinSentences, listTruncated, quoteOutput } from '../../text/grammar.ts';
 import { UPDATE_PROGRAM_COMMAND } from '../../text/member-program.ts';
 import { formatElapsed } from '../../text/time.ts';
@@ -75,10 +77,24 @@ function listUnknown(hosts: readonly HostUpdates[]): readonly { member: string; 
   );
 }
 
+function listFixes(
+  hosts: readonly HostUpdates[],
+): readonly { member: MemberName; missing: readonly PendingPackage[] }[] {
+  return hosts.map(({ member, pending }) => ({
+    member,
+    missing: pending.kind === 'known' ? pending.securityUpdates : [],
+  }));
+}
+
 function listPendingLines(cluster: string, hosts: readonly HostUpdates[]): readonly UpdatesLine[] {
   const counts = listCounts(hosts, 'host');
   if (counts.length === 0) return [];
-  const text = `Pending updates: ${formatCounts(counts)}.`;
+  const fixes = listFixes(hosts).flatMap(({ missing }) => missing.filter(({ obstacle }) => obstacle === null));
+  const names = [...new Set(fixes.map(({ name }) => name))].toSorted();
+  const text = joinSentences(
+    `Pending updates: ${formatCounts(counts)}.`,
+    names.length === 0 ? null : `Security: ${listTruncated(names)}.`,
+  );
   return counts.some(({ security }) => security > 0)
     ? [{ text, offer: { purpose: 'To install the security updates', command: `update-hosts ${cluster} --security` } }]
     : [{ text, offer: { purpose: 'To install them', command: `update-hosts ${cluster}` } }];
@@ -92,7 +108,11 @@ function listLeftOutLines(hosts: readonly HostUpdates[], product: string): reado
       : `Updates of ${product}, Ceph or OVN, which update-hosts leaves out: ${formatCounts(ofCluster)}.`,
     held.length === 0 ? null : `Updates that apt holds back: ${formatCounts(held)}.`,
   );
-  return text === '' ? [] : [{ text }];
+  const leftOut = listFixes(hosts).map(({ member, missing }) => ({
+    member,
+    missing: missing.filter(({ obstacle }) => obstacle !== null),
+  }));
+  return text === '' ? [] : [{ text: joinSentences(text, ...listMissingFixes(leftOut)) }];
 }
 
 export function listKernelLines(hosts: readonly HostUpdates[]): readonly UpdatesLine[] {
@@ -124,8 +144,12 @@ export function listUpdatesRemarks(hosts: readonly HostUpdates[]): {
   readonly unknown: readonly string[];
 } {
   const [counts, unknown] = [listCounts(hosts, 'host'), listUnknown(hosts)];
+  const leftOut = listFixes(hosts).filter(({ missing }) => missing.some(({ obstacle }) => obstacle !== null));
   return {
-    pending: counts.length === 0 ? [] : [`pending updates: ${formatCounts(counts)}`],
+    pending: [
+      ...(counts.length === 0 ? [] : [`pending updates: ${formatCounts(counts)}`]),
+      ...(leftOut.length === 0 ? [] : [`security updates left out on ${formatMembers(leftOut)}`]),
+    ],
     unknown: unknown.length === 0 ? [] : [`pending updates unknown on ${formatMembers(unknown)}`],
   };
 }

@@ -3,7 +3,7 @@ import { assertNever } from '../../domain/common/assert-never.ts';
 import type { RefusalParams } from '../../domain/plan/refusal-params.ts';
 import { formatFindingTitle } from '../../advice/finding-advice.ts';
 import { formatAccessProblem } from '../member-access.ts';
-import { formatUpdateStagingFailure } from '../staging.ts';
+import { formatUpdatesNotStaged } from '../staging.ts';
 import { HEALTH_REFUSALS } from './health.ts';
 import { MEMBER_REFUSALS } from './members.ts';
 import { VERSION_CHANGE_REFUSALS } from './version-changes.ts';
@@ -34,7 +34,7 @@ const REFUSAL_MESSAGES: RefusalMessages<RefusalParams['of']> = {
   'instances-unsettled': ({ names }) =>
     `A move of ${listTruncated(names.map(formatProcessName))} has not been seen to end, so a lost disk or a second copy cannot be ruled out yet.`,
   'stop-blocked': ({ member, blocker }, pkg) => formatStopBlocker(member, blocker, pkg),
-  'updates-not-staged': ({ member, failure }) => formatUpdateStagingFailure(member, failure),
+  'updates-not-staged': formatUpdatesNotStaged,
   'update-held': ({ members, failure }) => formatHeldUpdate(members, failure),
   'read-only': formatAccessProblem,
   'program-outdated': formatAccessProblem,

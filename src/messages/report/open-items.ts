@@ -110,7 +110,11 @@ function listRunItems(run: Run): readonly LabeledValue[] {
 }
 
 /** These leave nothing to do. */
-const SETTLED_EVENTS: ReadonlySet<RunEvent['code']> = new Set(['instances-repaired', 'instances-changed']);
+const SETTLED_EVENTS: ReadonlySet<RunEvent['code']> = new Set([
+  'rebooted-for',
+  'instances-repaired',
+  'instances-changed',
+]);
 
 /** Says why the run has not ended as planned, and what it has left changed. */
 function listRunExplanation({ explanation, plan }: Run): readonly LabeledValue[] {

@@ -11,12 +11,13 @@ import { findReversion } from '../../domain/run/reverted-updates.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { listAffectedMembers, listRunSteps, mayHaveTakenEffect, type RunStep } from '../../domain/run/steps.ts';
 import { getMessages } from '../../procedures/index.ts';
-import { formatNames, REBOOT_OUTCOMES } from '../../procedures/update-hosts/messages.ts';
-import { groupHosts } from '../../procedures/update-hosts/package-messages.ts';
+import { formatNames, listGaps, REBOOT_OUTCOMES } from '../../procedures/update-hosts/messages.ts';
+import { groupHosts } from '../../procedures/update-hosts/host-groups.ts';
 import { capitalize, listAll, listTruncated, plural, shortVersion } from '../../text/grammar.ts';
 import { formatRecordedCountChange, formatRunDecision } from '../cards/run.ts';
 import { formatRunAction } from '../cards/values.ts';
 import { formatComparisonResult } from '../runs/comparison.ts';
+import { formatRebootedFor } from '../runs/updated-hosts.ts';
 import { type Block, type LabeledValue, table } from './blocks.ts';
 import { formatActor } from './common.ts';
 
@@ -31,6 +32,7 @@ export function listRunResults(run: Run): readonly (string | null)[] {
     decision === '' ? request : `${request} ${decision}.`,
     formatRecordedCountChange(run),
     hasResult ? (getMessages(procedure).result?.(procedure, run, getPackaging(run.plan)) ?? null) : null,
+    ...(run.explanation ?? []).map((event) => (event.code === 'rebooted-for' ? formatRebootedFor(event) : null)),
     formatComparisonResult(listComparedHosts(run)) || null,
   ];
 }
@@ -127,12 +129,22 @@ export function listHostLeftovers(run: Run): readonly LabeledValue[] {
       .map(({ members, text }) => [`${what} on ${listTruncated(members)}`, text]);
   return [
     ...listItems('Pending updates', (host) => formatPending(host, run)),
+    ...listGaps(hosts.map(withPlannedGaps), listAll).map((gap): LabeledValue => ['Missing updates', gap]),
     ...listItems('Changed configuration files', ({ installation }) =>
       installation === null || installation.kept.count === 0
         ? ''
         : `Kept. Compare with ${formatNames(installation.kept, Infinity)}`,
     ),
   ];
+}
+
+/** A host that was not counted still lacks what the plan left out. */
+function withPlannedGaps(host: UpdatedHost): UpdatedHost {
+  if (host.pending !== null) return host;
+  const updates = host.leftOut.flatMap(({ obstacle, ...rest }) =>
+    obstacle === undefined ? [] : { ...rest, obstacle },
+  );
+  return { ...host, remaining: { updates, failedSources: host.failedSources ?? [] } };
 }
 
 function formatPending({ member, pending, installation, packages }: UpdatedHost, run: Run): string {

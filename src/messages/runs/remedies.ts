@@ -93,16 +93,15 @@ function getRemedies(pkg: Packaging): Readonly<Record<string, StepRemedy>> {
     'updates-busy': WAIT,
     'updates-changed': STAGE_AGAIN,
     'updates-conflict': STAGE_AGAIN,
-    'updates-failed': {
-      fix: 'fix the cause',
-      alternative: 'For DKMS, fix the module, not the kernel.',
-    },
+    'updates-dkms': { fix: 'update or remove the package of that module, and keep the kernel' },
+    'updates-failed': { fix: 'fix the cause' },
     'updates-gone': STAGE_AGAIN,
     'updates-interrupted': { alternative: 'That finishes the installation.' },
     'updates-no-space': {
-      fix: 'free space, in /boot by purging an old kernel',
+      fix: 'free space on that disk, by purging an old kernel if it is /boot',
     },
     'updates-replaced': STAGE_AGAIN,
+    'usr-full': { fix: 'free space on the disk of /usr' },
     unkillable: { fix: 'check "dmesg" on the member' },
   };
 }

@@ -45,7 +45,7 @@ import { formatTransferLeftovers } from './transfer.ts';
 import { formatLockPath, formatShellCommand, formatSnapCommand } from '../../text/shell-commands.ts';
 import { SNAP_LXD, type Packaging } from '../../domain/observation/packaging.ts';
 import { formatUnusedKernels } from '../../text/kernels.ts';
-import { formatReversion, formatSuspicion } from './updated-hosts.ts';
+import { formatRebootedFor, formatRebootLeft, formatReversion, formatSuspicion } from './updated-hosts.ts';
 
 export function formatRunEvents(payload: readonly RunEvent[], pkg: Packaging): string {
   return payload
@@ -479,6 +479,8 @@ const EVENT_MESSAGES: EventFormatters<SentenceCode> = {
   'instances-changed': ({ changes }) => formatInstanceChanges(changes),
   instances: formatInstanceOutcome,
   'kernel-unused': ({ hosts }) => formatUnusedKernels(hosts),
+  'rebooted-for': formatRebootedFor,
+  'reboot-left': formatRebootLeft,
   'not-in-step': ({ title, isHealthy }) => `${isHealthy ? '' : 'The cluster is not healthy yet. '}${title}.`,
   vouched: ({ by, steps }) =>
     `Marked as done by ${by}, not verified by Lockstep: ${steps.map(({ id, member }) => `${id} on ${member}`).join(', ')}.`,

@@ -3,6 +3,7 @@ import { UPDATE_PROGRAM_COMMAND } from '../../text/member-program.ts';
 import { toDisplayName } from '../../domain/common/person.ts';
 import type { Rejection, StepNote } from '../../domain/timeline/run-details.ts';
 import { formatAddReportedGroup, formatSetupCommand } from '../member-access.ts';
+import { plural } from '../../text/grammar.ts';
 import { formatDuration } from '../../text/time.ts';
 import { formatUnknownCode } from '../../text/unknown-code.ts';
 import { formatComparisonSummary, listLosses } from './comparison.ts';
@@ -168,7 +169,10 @@ function formatResult(note: StepNote, formatAnswer: (answer: ScriptAnswer) => st
       return formatComparisonSummary(note.comparison);
     case 'not-compared':
       return 'not compared, because the earlier state was not recorded';
+    case 'counted':
+      return `${plural(note.updates.length, 'update')} still pending`;
     case 'skipped':
+      if (note.why === 'not-planned') return 'skipped, because the plan announced no reboot';
       return note.why === 'not-due'
         ? 'skipped, because no reboot was due'
         : 'skipped, because no reboot was known to be due';

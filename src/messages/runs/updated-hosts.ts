@@ -1,5 +1,8 @@
-/** What a run says about a host that fails after its reboot or has lost its update, and how to go back. */
+/** What a run says about why a host reboots, about one that then fails or has lost its update, and how to go back. */
 import type { MemberName } from '../../domain/common/ids.ts';
+import { lxdCommand, type RichText, richText } from '../../domain/common/rich-text.ts';
+import { toSingleLine } from '../../domain/common/truncate.ts';
+import type { RebootCause } from '../../domain/diagnosis/shared/reboot-need.ts';
 import type { ShellCommand } from '../../domain/remediation/shell-command.ts';
 import { listHostProgress } from '../../domain/run/host-progress.ts';
 import { findReversion } from '../../domain/run/reverted-updates.ts';
@@ -10,7 +13,8 @@ import {
   listPackagesToHold,
   listSuspectedPackages,
 } from '../../domain/run/way-back.ts';
-import type { RunEvent } from '../../domain/timeline/event-payloads.ts';
+import type { RunEvent, RunEventFields } from '../../domain/timeline/event-payloads.ts';
+import { groupHosts } from '../../procedures/update-hosts/host-groups.ts';
 import { joinSentences, listTruncated } from '../../text/grammar.ts';
 
 type Suspicion = RunEvent<'update-suspected'>;
@@ -87,3 +91,23 @@ export const WAY_BACK = {
   afterRetry: (member: string) =>
     `After you have gone back, a retry checks ${member} again, and the run stops before the next host. If you fix the cause in another way, a retry goes on to the next host.`,
 } as const;
+
+export function formatRebootedFor({ hosts }: RunEventFields['rebooted-for']): string {
+  const groups = groupHosts(hosts, formatRebootCause);
+  return joinSentences(...groups.map(({ members, text }) => `${listTruncated(members)} rebooted for ${text}.`));
+}
+
+export function formatRebootLeft({ hosts, cluster }: RunEventFields['reboot-left']): RichText {
+  const due = groupHosts(hosts, formatRebootCause).map(
+    ({ members, text }) => `A reboot is still due on ${listTruncated(members)}, for ${text}.`,
+  );
+  return richText`${joinSentences(...due)} To request it: ${lxdCommand(`reboot ${cluster} --needed`)}`;
+}
+
+function formatRebootCause({ kind, names }: RebootCause): string {
+  const listed = listTruncated(names.map(toSingleLine));
+  if (kind === 'kernel') return `kernel ${listed}`;
+  if (kind === 'services') return `replaced files that ${listed} had loaded`;
+  if (kind === 'snap') return 'a snap change';
+  return names.length === 0 ? '/var/run/reboot-required' : `the update of ${listed}`;
+}

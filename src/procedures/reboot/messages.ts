@@ -32,7 +32,7 @@ export const REBOOT_MESSAGES: ProcedureMessages<'reboot'> = {
   verified: ({ details }) =>
     details.hosts.length === 0 ? 'No member was rebooted.' : `Rebooted ${listHosts(details)}. Each is online.`,
   result: ({ details: { notNeeded, needUnknown = [] } }) =>
-    formatSkippedReboot([...notNeeded, ...needUnknown], needUnknown),
+    formatSkippedReboot((why) => ({ 'not-due': notNeeded, 'not-decidable': needUnknown, 'not-planned': [] })[why]),
   stageTitle: (_, stage, pkg) => formatHostStageTitle(stage, pkg),
 };
 

@@ -6,6 +6,7 @@ import { includesNewInstances, type Plan } from '../../domain/plan/plan.ts';
 import type { StepKind } from '../../domain/plan/step-kinds.ts';
 import type { HostProgress } from '../../domain/run/host-progress.ts';
 import type { RunState } from '../../domain/run/run.ts';
+import type { SkipReason } from '../../domain/timeline/run-details.ts';
 import { inflect, joinSentences, listTruncated, plural } from '../../text/grammar.ts';
 import { formatInstance, formatStopNote } from '../../text/stop-gate.ts';
 import { formatDuration } from '../../text/time.ts';
@@ -24,17 +25,18 @@ type RebootDetails = RebootTypes['details'];
 /** Describes the reboots of a plan. */
 export function describeReboots(
   plan: Plan,
-  details: RebootDetails,
+  planned: RebootDetails,
   options: EvacuationOptions,
 ): Omit<Impact, 'action'> & Required<Pick<Impact, 'warnings' | 'details'>> {
   const pkg = getPackaging(plan);
-  const unknown = details.needUnknown ?? listExpecting(details, 'unknown');
+  const unknown = planned.needUnknown ?? listExpecting(planned, 'unknown');
+  const details = { ...planned, hosts: planned.hosts.filter(({ staysUp }) => !staysUp) };
   return {
     downtime: details.hasOutage
       ? `The ${pkg.product} API is down on all members while the only database voter reboots.`
       : `None for the ${pkg.product} API: the other members keep quorum.`,
     instances: joinSentences(
-      isConditional(details)
+      isConditional(planned)
         ? formatConditionalInstances(details)
         : `${formatStopCount(plan, options)}${formatInstances(details)}`,
       formatLaterInstances(plan),
@@ -49,7 +51,7 @@ export function describeReboots(
     details: [
       ...details.hosts.flatMap(({ member, fates }) => formatEveryFate(member, fates)),
       ...(movesInstances(details) ? [formatTargetChoice(pkg)] : []),
-      ...(isConditional(details) ? [WHEN_DUE] : []),
+      ...(isConditional(planned) ? [WHEN_DUE] : []),
       'Before each evacuation and each reboot, Lockstep checks that all members are online and that the host may stop.',
       ...(details.settleS === 0
         ? []
@@ -86,13 +88,26 @@ export function formatEvacuatedHosts({ hosts }: RebootDetails): string | null {
   return evacuated.length === 0 ? null : `Already evacuated, and not restored: ${listTruncated(evacuated)}.`;
 }
 
-/** `undecidable` are among `members`. */
-export function formatSkippedReboot(members: readonly string[], undecidable: readonly string[]): string {
-  const notDue = members.filter((member) => !undecidable.includes(member));
+export function formatSkippedReboot(listSkipped: (why: SkipReason) => readonly string[]): string {
+  const notDue = listSkipped('not-due');
+  const undecidable = listSkipped('not-decidable');
+  const unplanned = listSkipped('not-planned');
   return joinSentences(
     notDue.length === 0 ? null : `No reboot was due on ${listTruncated(notDue)}.`,
     undecidable.length === 0 ? null : `Not rebooted: ${formatUnknownRebootNeed(undecidable)}`,
+    unplanned.length === 0 ? null : `A reboot is due on ${listTruncated(unplanned)}, but the plan announced none.`,
   );
+}
+
+/** Says which hosts the run may reboot, if that depends on whether a reboot is due. */
+export function formatRebootForecast(details: RebootDetails): string {
+  const expected = listExpecting(details, 'reboot');
+  const others = details.hosts.filter((host) => host.expected !== 'reboot');
+  const isBound = others.every(({ staysUp }) => staysUp);
+  if (expected.length === 0)
+    return isBound ? 'No host reboots.' : 'No reboot is due so far, but a host reboots if one is due at its turn.';
+  const rest = isBound ? 'No other host reboots.' : 'Any other host reboots too if that is due at its turn.';
+  return joinSentences(`Expected to reboot: ${listTruncated(expected)}.`, others.length === 0 ? null : rest);
 }
 
 export function listHosts({ hosts }: RebootDetails): string {

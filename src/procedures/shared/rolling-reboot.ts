@@ -12,8 +12,10 @@ import type { InstanceFate } from '../../domain/maintenance/stop-results.ts';
 import type { InstanceRef, MaintenanceFacts } from '../../domain/observation/maintenance-facts.ts';
 import type { EvacuationOptions, RebootExpectation, RebootTypes } from '../../domain/plan/operations/evacuation.ts';
 import type { OperationRequest, PlannedOperation } from '../../domain/plan/operations/requests.ts';
+import type { PlanEffects } from '../../domain/plan/effects.ts';
 import type { StageGate } from '../../domain/plan/step.ts';
 import { buildNextCommand } from '../../domain/remediation/next-command.ts';
+import type { SkipReason } from '../../domain/timeline/run-details.ts';
 import { checkCluster } from '../../domain/verification/cluster.ts';
 import type { UnmetCondition, VerificationInput } from '../../domain/verification/types.ts';
 import type { ProcedureRules, Suggestion } from '../procedure.ts';
@@ -56,13 +58,27 @@ export const ROLLING_REBOOT_RULES = {
   needsMaintenanceFacts: () => true,
   declaresOutage: isOnlyVoter,
   targets: (context) => buildInstalledTargets(context, context.reached),
-  effects: (context, request) => ({
-    instancesStopped: countInstances(context, selectHosts(context, request), request.options),
-    warnings: buildHealingWarnings(context),
-  }),
+  effects: (context, request) => describeEffects(context, request, () => 'reboot'),
   checkGate,
   verify,
 } satisfies Partial<ProcedureRules<HostOperation>>;
+
+export function describeEffects(
+  context: PlannerContext,
+  request: HostRequest,
+  forecast: RebootForecast,
+): Partial<PlanEffects> {
+  const hosts = selectHosts(context, request).filter((host) => !isBound(context, request, forecast(host)));
+  return { instancesStopped: countInstances(context, hosts, request.options), warnings: buildHealingWarnings(context) };
+}
+
+/**
+ * Whether the plan promises that a host stays up. People approve an update by day because its card announces no reboot.
+ * A scheduled one is too far away for that promise.
+ */
+function isBound({ input }: PlannerContext, { name }: HostRequest, expected: RebootExpectation | undefined): boolean {
+  return name === 'update-hosts' && input.isScheduled !== true && expected !== 'reboot';
+}
 
 export function suggestForHosts<R extends HostRequest>(
   context: PlannerContext,
@@ -127,20 +143,37 @@ export function checkRebootDue(context: PlannerContext, host: ReachedMember): Re
   return isDue ? 'reboot' : 'no-reboot';
 }
 
+/** Whether the approved plan promises that the host does not reboot. */
+export function staysUp({ input }: PlannerContext, member: MemberName): boolean {
+  const details = input.approved?.operation?.details;
+  return (
+    details !== undefined && 'hosts' in details && details.hosts.some((host) => host.member === member && host.staysUp)
+  );
+}
+
 /**
- * Returns null unless the probe shows that the stages for these members' reboots can be skipped, and otherwise those
- * members for which it cannot tell whether one is due. A host that would not boot is not skipped, so that its gate
- * pauses the run before the next host gets the same packages.
+ * Returns null unless the probe shows that the stages for these members' reboots can be skipped, and otherwise why each
+ * can. A host that would not boot is not skipped, so that its gate pauses the run before the next host gets the same
+ * packages.
  */
-export function findSkippable(context: PlannerContext, members: readonly MemberName[]): readonly MemberName[] | null {
+export function findSkippable(
+  context: PlannerContext,
+  members: readonly MemberName[],
+): ReadonlyMap<MemberName, SkipReason> | null {
   const hosts = context.reached.filter(({ member }) => members.includes(member));
   const isSettled = (host: ReachedMember): boolean =>
     findFacts(context, host) !== null &&
-    checkRebootDue(context, host) !== 'reboot' &&
+    (checkRebootDue(context, host) !== 'reboot' || staysUp(context, host.member)) &&
     assessNextBoot(context.input.observation, host.observation).kind === 'safe';
   if (hosts.length < members.length || !hosts.every(isSettled)) return null;
-  return memberNames(hosts.filter((host) => checkRebootDue(context, host) === 'unknown'));
+  return new Map(hosts.map((host) => [host.member, SKIP_REASONS[checkRebootDue(context, host)]]));
 }
+
+const SKIP_REASONS: Readonly<Record<RebootExpectation, SkipReason>> = {
+  reboot: 'not-planned',
+  'no-reboot': 'not-due',
+  unknown: 'not-decidable',
+};
 
 function checkGate(
   context: PlannerContext,
@@ -228,10 +261,14 @@ export function describeHosts(
       notes: notes.filter(({ kind }) => kind !== 'links-untested'),
       osds: listOsds(findFacts(context, host)),
       ...(expected !== undefined && { expected }),
+      ...(isBound(context, request, expected) && { staysUp: true as const }),
     })),
     leader: findLeader(context),
     notNeeded: [],
-    hasOutage: hosts.some(({ blockers }) => blockers.some(({ kind }) => kind === 'only-voter')),
+    hasOutage: hosts.some(
+      ({ expected, blockers }) =>
+        !isBound(context, request, expected) && blockers.some(({ kind }) => kind === 'only-voter'),
+    ),
     returnTimeoutS,
     settleS,
   };

@@ -7,15 +7,15 @@ import type { Run } from '../../domain/run/run.ts';
 import { joinSentences, listAll, listTruncated, plural } from '../../text/grammar.ts';
 import type { RefusalMessages } from '../../text/refusal-messages.ts';
 import type { ProcedureMessages } from '../procedure.ts';
-import { describeReboots, formatEvacuatedHosts, listExpecting } from '../shared/host-messages.ts';
+import { describeReboots, formatEvacuatedHosts, formatRebootForecast } from '../shared/host-messages.ts';
 import { formatHostStageTitle } from '../shared/messages.ts';
+import { groupHosts } from './host-groups.ts';
+import { listMissingFixes, listSourceWarnings } from './missing-messages.ts';
 import {
   formatCounts,
-  formatLeftOut,
-  formatMissingSecuritySource,
   formatPackageFile,
-  groupHosts,
   listLeftOutReasons,
+  listLeftOutWarnings,
   listNotable,
   listPackageParagraphs,
 } from './package-messages.ts';
@@ -31,12 +31,11 @@ export const UPDATE_HOSTS_MESSAGES: ProcedureMessages<'update-hosts'> = {
   describe(plan, { details, options }) {
     const { updates } = details;
     const reboots = describeReboots(plan, details, options);
-    const warnings = [formatMissingSecuritySource(updates), formatLeftOut(updates, getPackaging(plan).product)];
     return {
       ...reboots,
       action: formatAction(details),
       rollback: 'None. The first failure pauses the run.',
-      warnings: [...warnings.filter((text) => text !== null), ...reboots.warnings],
+      warnings: [...listLeftOutWarnings(updates, getPackaging(plan).product), ...reboots.warnings],
       details: [...listPackageParagraphs(updates), ...listLeftOutReasons(updates), HOW_INSTALLED, ...reboots.details],
     };
   },
@@ -57,13 +56,17 @@ const HOW_INSTALLED =
   'apt installs only these versions, and removes and downgrades nothing. It keeps changed configuration files, and restarts no service.';
 
 export const UPDATE_HOSTS_REFUSALS: RefusalMessages<'no-updates'> = {
-  'no-updates': ({ updates, isSecurityOnly }, pkg) =>
-    joinSentences(
-      `There are no ${isSecurityOnly ? 'security ' : ''}updates to install on ${listTruncated(updates.map(({ member }) => member))}, and no reboot is known to be due.`,
-      formatMissingSecuritySource(updates),
-      formatLeftOut(updates, pkg.product),
+  'no-updates': ({ updates, isSecurityOnly }, pkg) => {
+    const isComplete =
+      listSourceWarnings(updates).length === 0 &&
+      updates.every(({ leftOut }) => leftOut.every(({ reason }) => reason === 'not-security'));
+    const what = `${isSecurityOnly ? 'security ' : ''}updates ${isComplete ? 'to install' : 'that update-hosts can install'}`;
+    return joinSentences(
+      `There are no ${what} on ${listTruncated(memberNames(updates))}, and no reboot is known to be due.`,
+      ...listLeftOutWarnings(updates, pkg.product),
       ...listLeftOutReasons(updates),
-    ),
+    );
+  },
 };
 
 function formatScope({ updates }: UpdateDetails): string {
@@ -78,13 +81,11 @@ function formatRebootCount({ hosts, updates }: UpdateDetails): string {
 
 function formatAction(details: UpdateDetails): string {
   const notable = listNotable(details.updates);
-  const expected = listExpecting(details, 'reboot');
-  const none = listExpecting(details, 'unknown').length === 0 ? 'No reboot is expected.' : null;
   const order = details.hosts.length === 1 ? '' : ', one host at a time';
   return joinSentences(
     `Install ${formatCounts(details.updates)}${order}.`,
     notable.length === 0 ? null : `Notable: ${listTruncated(notable)}.`,
-    expected.length === 0 ? none : `Expected to reboot: ${listTruncated(expected)}.`,
+    formatRebootForecast(details),
     formatEvacuatedHosts(details),
   );
 }
@@ -94,14 +95,17 @@ const MAX_VARIANTS = 3;
 
 interface HostOutcome extends HostResult {
   readonly approved: number;
+  readonly hasSecuritySource: boolean;
 }
 
 /** Each fact stands once, with the hosts for which it holds. */
 function formatResult({ updates }: UpdateDetails, run: Run): string {
-  const hosts = updates.map(({ member, packages }) => ({
+  const hosts = updates.map(({ member, packages, hasSecuritySource }) => ({
     ...readHostResult(run.steps, member),
     approved: packages.length,
+    hasSecuritySource,
   }));
+  const gaps = listGaps(hosts);
   const uncounted = memberNames(hosts.filter(({ pending }) => pending === null)).toSorted();
   const lines = [
     ...listOutcomes(hosts),
@@ -113,7 +117,7 @@ function formatResult({ updates }: UpdateDetails, run: Run): string {
     ...listNamed(
       hosts,
       ({ installation }) => installation?.skipped,
-      (on, names) => `Held or kept back by apt on ${on}, and not installed: ${names}.`,
+      (on, names) => `Held, pinned or kept back on ${on} since the plan, and not installed: ${names}.`,
     ),
     ...listNamed(
       hosts,
@@ -125,20 +129,34 @@ function formatResult({ updates }: UpdateDetails, run: Run): string {
       ({ pending }) => pending ?? undefined,
       (on, names) => `Still pending on ${on}: ${names}.`,
     ),
+    ...gaps,
   ];
   if (uncounted.length > 0)
     return [
       ...lines,
       `What is still pending on ${listTruncated(uncounted)} is unknown, because the package lists could not be fetched.`,
     ].join('\n');
-  const isComplete = hosts.every(({ pending }) => pending?.count === 0) && listUnusedKernels(run).length === 0;
+  const isComplete =
+    hosts.every(({ pending, reboot }) => pending?.count === 0 && reboot !== 'not-planned') &&
+    gaps.length === 0 &&
+    listUnusedKernels(run).length === 0;
   return [...lines, ...(isComplete ? ['Nothing is pending.'] : [])].join('\n');
+}
+
+/** Names the security updates that the hosts still lack, and the sources that may hide others. */
+export function listGaps(
+  hosts: readonly (HostResult & { readonly hasSecuritySource: boolean })[],
+  formatList = listTruncated,
+): readonly string[] {
+  const remaining = hosts.map((host) => ({ ...host, ...host.remaining, missing: host.remaining.updates }));
+  return [...listMissingFixes(remaining, formatList), ...listSourceWarnings(remaining)];
 }
 
 export const REBOOT_OUTCOMES: Readonly<Record<NonNullable<HostResult['reboot']>, string>> = {
   done: 'rebooted',
   'not-due': 'no reboot was due',
   'not-decidable': 'not rebooted, because Lockstep cannot tell whether the running kernel is current',
+  'not-planned': 'not rebooted, because the plan announced no reboot',
 };
 
 function listOutcomes(hosts: readonly HostOutcome[]): readonly string[] {

@@ -1,31 +1,8 @@
 /** Describes the packages that the hosts have staged or left out. Hosts with the same text share a sentence. */
-import { groupBy } from '../../domain/common/group-by.ts';
-import { memberNames, type MemberName } from '../../domain/common/ids.ts';
-import {
-  type HostUpdates,
-  LEFT_OUT_REASONS,
-  type LeftOutPackage,
-  type StagedPackage,
-} from '../../domain/plan/operations/host-updates.ts';
-import { listAll, listTruncated, plural } from '../../text/grammar.ts';
-
-export interface HostGroup {
-  readonly members: readonly MemberName[];
-  readonly text: string;
-}
-
-export function groupHosts<Host extends { readonly member: MemberName }>(
-  hosts: readonly Host[],
-  format: (host: Host) => string,
-): readonly HostGroup[] {
-  const described = hosts
-    .map((host) => ({ member: host.member, text: format(host) }))
-    .toSorted((a, b) => a.member.localeCompare(b.member, 'en', { numeric: true }));
-  return groupBy(described, ({ text }) => text).map((same) => ({
-    members: memberNames(same),
-    text: same[0]?.text ?? '',
-  }));
-}
+import type { HostUpdates, LeftOutPackage, StagedPackage } from '../../domain/plan/operations/host-updates.ts';
+import { joinSentences, listAll, listTruncated, plural } from '../../text/grammar.ts';
+import { groupHosts } from './host-groups.ts';
+import { formatMissingReason, listMissing, listMissingFixes, listSourceWarnings } from './missing-messages.ts';
 
 const MAX_COUNT_GROUPS = 3;
 
@@ -76,15 +53,8 @@ export function listNotablePackages(packages: readonly StagedPackage[]): readonl
   return [...listNotable([{ packages }]), ...others.map(({ name }) => name)];
 }
 
-const WHY_LEFT_OUT: Readonly<Record<LeftOutPackage['reason'], string>> = {
-  cluster: 'the daemon, Ceph and OVN need an upgrade of their own',
-  dependent: 'needs a newer daemon, Ceph or OVN',
-  held: 'held or kept back by apt, and "apt-mark unhold" releases a hold',
-  'not-security': 'no security update',
-};
-
-/** Names the security updates first. Only a count stands for what `--security` has excluded. */
-export function formatLeftOut(updates: readonly HostUpdates[], product: string): string | null {
+/** Each security update has its hosts and its reason. The other packages are only named or counted. */
+export function listLeftOutWarnings(updates: readonly HostUpdates[], product: string): readonly string[] {
   const installed = new Set(updates.flatMap(({ packages }) => packages.map(({ name }) => name)));
   const all = updates.flatMap(({ member, leftOut }) =>
     leftOut.map((each) => ({ ...each, label: installed.has(each.name) ? `${each.name} on ${member}` : each.name })),
@@ -93,29 +63,25 @@ export function formatLeftOut(updates: readonly HostUpdates[], product: string):
     ...new Set(all.filter(matches).map(({ label }) => label)),
   ];
   const excluded = listNames(({ reason }) => reason === 'not-security').length;
-  const named = listTruncated([
-    ...listNames(({ isSecurity }) => isSecurity).map((name) => `${name} (security)`),
-    ...listNames(({ isSecurity, reason }) => !isSecurity && reason !== 'not-security'),
-    ...(excluded === 0 ? [] : [plural(excluded, 'non-security update')]),
-  ]);
-  const hasDaemon = all.some(({ name }) => /^(?:incus|lxd)(?:-|$)/.test(name));
-  return all.length === 0 ? null : `Left out: ${named}.${hasDaemon ? ` Use "upgrade" for ${product}.` : ''}`;
+  const others = [...listNames(isOtherKeptBack), ...(excluded === 0 ? [] : [plural(excluded, 'non-security update')])];
+  const rest = joinSentences(
+    others.length === 0 ? null : `Left out: ${listTruncated(others)}.`,
+    all.some(({ name }) => /^(?:incus|lxd)(?:-|$)/.test(name)) ? `Use "upgrade" for ${product}.` : null,
+  );
+  return [
+    ...listMissingFixes(updates.map(({ member, leftOut }) => ({ member, missing: leftOut }))),
+    ...listSourceWarnings(updates),
+    ...(rest === '' ? [] : [rest]),
+  ];
+}
+
+function isOtherKeptBack({ isSecurity, reason }: LeftOutPackage): boolean {
+  return !isSecurity && reason !== 'not-security';
 }
 
 export function listLeftOutReasons(updates: readonly HostUpdates[]): readonly string[] {
-  const all = updates.flatMap(({ member, leftOut }) => leftOut.map((each) => ({ ...each, member })));
-  return LEFT_OUT_REASONS.filter((reason) => reason !== 'not-security').flatMap((reason) => {
-    const own = all.filter((each) => each.reason === reason);
-    const names = listTruncated([...new Set(own.map(({ name }) => name))]);
-    const hosts = listTruncated([...new Set(memberNames(own))].toSorted());
-    return own.length === 0 ? [] : [`${names} on ${hosts}: ${WHY_LEFT_OUT[reason]}.`];
-  });
-}
-
-export function formatMissingSecuritySource(updates: readonly HostUpdates[]): string | null {
-  const members = memberNames(updates.filter(({ hasSecuritySource }) => !hasSecuritySource));
-  if (members.length === 0) return null;
-  return `apt on ${listTruncated(members)} has no security suite among its sources, so security updates may be missing.`;
+  const hosts = updates.map(({ member, leftOut }) => ({ member, missing: leftOut.filter(isOtherKeptBack) }));
+  return listMissing(hosts).map((line) => `Left out ${line}.`);
 }
 
 /** Details has room for this many versions. The attached file has all. */
@@ -152,6 +118,6 @@ function formatPackageLine({ name, from, version, sha256, isSecurity }: StagedPa
   return `install   ${name} ${from ?? '(new)'} -> ${version}${isSecurity ? ' [security]' : ''} sha256:${sha256}`;
 }
 
-function formatLeftOutLine({ name, isSecurity, reason }: LeftOutPackage): string {
-  return `left out  ${name}${isSecurity ? ' [security]' : ''}: ${WHY_LEFT_OUT[reason]}`;
+function formatLeftOutLine(leftOut: LeftOutPackage): string {
+  return `left out  ${leftOut.name}${leftOut.isSecurity ? ' [security]' : ''}: ${formatMissingReason(leftOut)}`;
 }

@@ -3,6 +3,9 @@
  * then reboots it if that is due. A request is planned once before staging, without packages, to find what else would
  * refuse it.
  */
+import { canonicalJson } from '../../domain/common/canonical-json.ts';
+import { groupBy } from '../../domain/common/group-by.ts';
+import { memberNames } from '../../domain/common/ids.ts';
 import type { RebootExpectation } from '../../domain/plan/operations/evacuation.ts';
 import { hashPackageList, type HostUpdates, isLoadedAtBoot } from '../../domain/plan/operations/host-updates.ts';
 import type { OperationRequest } from '../../domain/plan/operations/requests.ts';
@@ -15,11 +18,13 @@ import { type Reason, refuseIf } from '../shared/reasons.ts';
 import { buildRebootStages, withRebootProtection } from '../shared/reboot-stages.ts';
 import {
   checkRebootDue,
+  describeEffects,
   describeHosts,
   guardHosts,
   guardReadings,
   ROLLING_REBOOT_RULES,
   selectHosts,
+  staysUp,
   suggestForHosts,
 } from '../shared/rolling-reboot.ts';
 import { getPlanRunId, type StageDraft } from '../shared/stage-drafts.ts';
@@ -38,6 +43,7 @@ export const updateHosts: ProcedureRules<'update-hosts'> = {
     return held.length > 0 ? held : ROLLING_REBOOT_RULES.checkGate(context, gate, operation);
   },
   suggest,
+  effects: (context, request) => describeEffects(context, request, (host) => forecastReboot(context, host)),
   stages: buildStages,
   details: (context, request) => ({
     ...describeHosts(context, request, (host) => forecastReboot(context, host)),
@@ -54,6 +60,7 @@ function findUpdates({ input }: PlannerContext, { member }: ReachedMember): Host
 }
 
 function forecastReboot(context: PlannerContext, host: ReachedMember): RebootExpectation {
+  if (staysUp(context, host.member)) return 'no-reboot';
   const packages = findUpdates(context, host)?.packages ?? [];
   return packages.some((each) => each.isLoaded || isLoadedAtBoot(each)) ? 'reboot' : checkRebootDue(context, host);
 }
@@ -76,10 +83,13 @@ function findBlockers(context: PlannerContext, request: UpdateRequest): readonly
 function guardStaging(context: PlannerContext, request: UpdateRequest): readonly Reason[] {
   const { updates: staged } = context.input;
   if (staged === undefined) return [];
-  const failures = [...staged].flatMap(([member, result]): readonly Reason[] =>
-    result.ok ? [] : [{ code: 'not-staged', says: { of: 'updates-not-staged', member, failure: result.error } }],
-  );
-  if (failures.length > 0) return failures;
+  const failures = [...staged].flatMap(([member, result]) => (result.ok ? [] : { member, failure: result.error }));
+  if (failures.length > 0)
+    return groupBy(failures, ({ failure }) => canonicalJson(failure)).flatMap(([first, ...rest]): readonly Reason[] =>
+      first === undefined
+        ? []
+        : [{ code: 'not-staged', says: { of: 'updates-not-staged', ...first, others: memberNames(rest) } }],
+    );
   const updates = [...staged.values()].flatMap((result) => (result.ok ? [result.value] : []));
   const hasWork =
     updates.some(({ packages }) => packages.length > 0) ||

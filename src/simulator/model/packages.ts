@@ -67,7 +67,7 @@ export function isBuiltFrom({ name, source = name }: PackageOffer, patterns: rea
   );
 }
 
-function isNewer({ installed }: HostPackages, { name, version }: PackageOffer): boolean {
+export function isNewer({ installed }: HostPackages, { name, version }: PackageOffer): boolean {
   const current = installed[name];
   return current === undefined || compareVersions(version, current.version) > 0;
 }

@@ -11,7 +11,7 @@ import {
   getPackages,
   hashPackageFile,
   isBuiltFrom,
-  listUpgradable,
+  isNewer,
   selectPackages,
   testDpkgLock,
 } from '../model/packages.ts';
@@ -31,7 +31,7 @@ interface AptCall {
 }
 
 function parseAptCall(argv: readonly string[]): AptCall {
-  const isOption = (index: number): boolean => argv[index - 1] === '-o';
+  const isOption = (index: number): boolean => ['-o', '-c'].includes(argv[index - 1] ?? '');
   const splitAtEquals = (word: string): readonly [string, string] => {
     const [key = '', value = ''] = word.split(/=(.*)/s);
     return [key, value];
@@ -87,15 +87,11 @@ function getSuite({ isSecurity }: Pick<PackageOffer, 'isSecurity'>): string {
 function simulate(context: ToolContext, call: AptCall): ToolResult {
   const packages = getPackages(context.member);
   const selected = select(context, call);
-  const kept = listUpgradable(packages, readOffers(context, call))
-    .map(({ name }) => name)
-    .filter((name) => call.verb === 'upgrade' && !selected.some((offer) => offer.name === name));
   const lines = selected.map((offer) => {
     const from = packages.installed[offer.name]?.version;
     return `Inst ${offer.name} ${from === undefined ? '' : `[${from}] `}(${offer.version} ${getSuite(offer)} [amd64])\n`;
   });
-  const keptLines = kept.length === 0 ? '' : `The following packages have been kept back:\n  ${kept.join(' ')}\n`;
-  return toolOutput(keptLines + lines.join(''));
+  return toolOutput(lines.join(''));
 }
 
 function updateLists(context: ToolContext, call: AptCall): ToolResult {
@@ -131,6 +127,8 @@ function check({ member }: ToolContext): ToolResult {
 export function aptGet(context: ToolContext, { argv }: ToolCall): ToolReply {
   const call = parseAptCall(argv);
   if (call.isSimulation) return simulate(context, call);
+  if (argv.includes('--download-only')) return toolOutput();
+  if (argv.includes('$(DESCRIPTION)')) return toolOutput(`${MIRROR} ${SECURITY_SUITE}/main amd64 Packages\n`);
   if (call.verb === 'indextargets') return toolOutput(`${SECURITY_SUITE} ${context.root}/${SECURITY_INDEX}\n`);
   const command = { update: updateLists, download, upgrade: install, check }[call.verb];
   return command?.(context, call) ?? toolError(`E: Invalid operation ${call.verb}`, APT_FAILED);
@@ -167,8 +165,9 @@ export function aptCache(context: ToolContext, { argv }: ToolCall): ToolResult {
   const offers = readOffers(context, call).filter(({ name }) => call.names.includes(name));
   if (call.verb === 'show') return toolOutput(offers.map(formatRecord).join(''));
   if (call.verb !== 'policy') return toolError(`E: Invalid operation ${call.verb}`, APT_FAILED);
-  if (call.names.length > 0)
-    return toolOutput(offers.map((offer) => formatPolicy(getPackages(context.member), offer)).join(''));
+  const packages = getPackages(context.member);
+  const newer = offers.filter((offer) => isNewer(packages, offer));
+  if (call.names.length > 0) return toolOutput(newer.map((offer) => formatPolicy(packages, offer)).join(''));
   const sources = [true, false].map((isSecurity) => ` 500 ${MIRROR} ${getSuite({ isSecurity })}/main amd64 Packages\n`);
   return toolOutput(`Package files:\n${sources.join('')}`);
 }

@@ -18,24 +18,25 @@ function describeProduct({ world, member }: ToolContext): Fields {
 }
 
 function describeHostPackages({ member }: ToolContext): readonly Fields[] {
-  return Object.entries(getPackages(member).installed).map(([name, { version, isUnfinished }]) => ({
+  return Object.entries(getPackages(member).installed).map(([name, { version, isUnfinished, isHeld }]) => ({
     Package: name,
     Architecture: 'amd64',
     Version: version,
+    'source:Package': getPackages(member).offers.find((offer) => offer.name === name)?.source ?? name,
+    'db:Status-Want': isHeld === true ? 'hold' : 'install',
     'db:Status-Status': isUnfinished === true ? 'half-configured' : 'installed',
+    'db-fsys:Files': ` ${getLibraryPath(name)}\n`,
   }));
 }
 
-/** A query with a name or a pattern is about the product. */
+/** A query with a name or a pattern is about the product, unless it asks for files. */
 export function dpkgQuery(context: ToolContext, { argv }: ToolCall): ToolResult {
   const pkg = getPackaging(context.member);
-  const [action, ...names] = argv;
-  if (action === '--listfiles') return toolOutput(names.map((name) => `${getLibraryPath(name)}\n`).join('\n'));
   const formatIndex = argv.indexOf('-f') + 1;
-  const isAboutProduct = formatIndex !== argv.length - 1;
-  if (isAboutProduct && pkg.hasSnapd) return toolError(`dpkg-query: no packages found matching ${argv.at(-1) ?? ''}`);
-  if (action === '-S') return toolOutput(`${pkg.package}: ${pkg.daemon}\n`);
   const format = (argv[formatIndex] ?? '').replaceAll('\\n', '\n');
+  const isAboutProduct = formatIndex !== argv.length - 1 && !format.includes('Files');
+  if (isAboutProduct && pkg.hasSnapd) return toolError(`dpkg-query: no packages found matching ${argv.at(-1) ?? ''}`);
+  if (argv[0] === '-S') return toolOutput(`${pkg.package}: ${pkg.daemon}\n`);
   const rows = isAboutProduct ? [describeProduct(context)] : describeHostPackages(context);
   return toolOutput(
     rows.map((row) => format.replaceAll(/\$\{(.+?)\}/g, (_, name: string) => row[name] ?? '')).join(''),

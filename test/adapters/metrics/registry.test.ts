@@ -46,6 +46,9 @@ describe('a metrics scrape', () => {
       `{${m1},scope="held"} 0`,
     ]);
     expect(listMetricSamples(text, 'lockstep_pending_security_updates')).toContain(`{${m1},scope="host"} 5`);
+    expect(listMetricSamples(text, 'lockstep_left_out_security_update')).toEqual([
+      `{${m1},package="ceph-common",obstacle="cluster"} 1`,
+    ]);
     expect(listMetricSamples(text, 'lockstep_pending_updates_unknown')).toEqual([
       '{cluster="prod",member="m2",reason="no-lists"} 1',
     ]);

@@ -29,8 +29,12 @@ test('a host update has its packages, its instances and what is left, behind a b
   ]);
   expect(readTable(report, '| What |').map(([what]) => what)).toEqual([
     'Pending updates on m2 and m3',
+    'Missing updates',
     'Changed configuration files on m2 and m3',
   ]);
+  expect(report).toMatch(
+    /m2 and m3 rebooted for replaced files that ssh had loaded.*left out on m2 and m3: ceph-common \(/s,
+  );
   const answers = await hosts.team.press('Dan', card, 'Report');
   expect(answers.map(({ file }) => file)).toContainEqual(expect.stringContaining('<h1>prod: 2 hosts updated'));
 });

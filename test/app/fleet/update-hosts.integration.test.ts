@@ -17,7 +17,9 @@ test('one approval updates all hosts, and reboots only those on which that is du
   offerPackages(hosts.site.member('m1'), UPDATES.library);
   offerPackages(hosts.site.member('m2'), UPDATES.kernel);
   const card = await hosts.request('update-hosts prod --security');
-  expect(card.text).toMatch(/Expected to reboot: m\d and m\d\..*Left out: ceph-common/s);
+  expect(card.text).toMatch(
+    /Expected to reboot: m1 and m2\. No other host reboots\..*left out on m1, m2 and m3: ceph-common/s,
+  );
   expect(hosts.listHosts('apt-started')).toEqual([]);
 
   await hosts.approve();
@@ -31,13 +33,14 @@ test('one approval updates all hosts, and reboots only those on which that is du
   expect(card.text).toMatch(
     /m3: 2 packages installed, no reboot was due.*sudoers\.dpkg-dist.*Still pending.*ceph-common/s,
   );
+  expect(card.text).toMatch(/m1 rebooted for replaced files that ssh had loaded\. m2 rebooted for kernel 6\.8\.0-83/);
 });
 
 test('updates that need no reboot stop no instance, and call no site check', async () => {
   const hosts = await startHosts(UPDATES.withoutReboot);
   installSiteCheck(hosts.site.world, hosts.site.member('m2'), 'before-stop');
   const card = await hosts.request('update-hosts prod');
-  expect(card.text).toContain('No reboot is expected');
+  expect(card.text).toContain('No host reboots');
   await hosts.approve();
   expect(await hosts.readState()).toBe('succeeded');
   expect(hosts.listHosts('apt-started')).toEqual(['m1', 'm2', 'm3']);
@@ -45,13 +48,40 @@ test('updates that need no reboot stop no instance, and call no site check', asy
   expect(card.text).toMatch(/none rebooted.*Nothing is pending/s);
 });
 
-test('a host that becomes due only after the run has begun is rebooted at its turn', async () => {
+describe('a host that becomes due only after the run has begun', () => {
+  test('stays up if the card has announced no reboot, and the result offers one', async () => {
+    const hosts = await startHosts(UPDATES.withoutReboot);
+    const card = await hosts.request('update-hosts prod');
+    hosts.afterStep('install-updates', 'm2', () => hosts.requireReboot('m1'));
+    await hosts.approve();
+    expect(await hosts.readState()).toBe('succeeded');
+    expect(['instances-stopped', 'reboot-requested'].flatMap(hosts.listHosts)).toEqual([]);
+    expect(card.text).toMatch(/A reboot is still due on m1, for \/var\/run\/reboot-required.*reboot prod --needed/s);
+    expect(card.text).not.toContain('Nothing is pending');
+  });
+
+  test('is rebooted by a scheduled run, whose card has said so', async () => {
+    const hosts = await startHosts(UPDATES.withoutReboot);
+    const card = await hosts.request('update-hosts prod --at "in 10m"');
+    expect(card.text).toContain('a host reboots if one is due at its turn');
+    hosts.afterStep('install-updates', 'm2', () => hosts.requireReboot('m1'));
+    await hosts.approve(25);
+    expect(await hosts.readState()).toBe('succeeded');
+    expect(hosts.listHosts('reboot-requested')).toEqual(['m1']);
+  });
+});
+
+test('a security update that one host holds is named in the plan, the result and the report', async () => {
   const hosts = await startHosts(UPDATES.withoutReboot);
-  await hosts.request('update-hosts prod');
-  hosts.afterStep('install-updates', 'm2', () => hosts.requireReboot('m1'));
+  hosts.getPackages('m1').installed.sudo.isHeld = true;
+  const named = /Security updates left out on m1: sudo \(on hold/;
+  const card = await hosts.request('update-hosts prod --security');
+  expect(card.text).toMatch(named);
   await hosts.approve();
   expect(await hosts.readState()).toBe('succeeded');
-  expect(hosts.listHosts('reboot-requested')).toEqual(['m1']);
+  expect(card.text).toMatch(named);
+  expect(card.text).not.toContain('Nothing is pending');
+  expect((await hosts.request('update-hosts prod --security')).text).toMatch(named);
 });
 
 test('a mirror that has moved on, and packages that were updated or held meanwhile, fail nothing', async () => {
@@ -105,8 +135,19 @@ test('a rejected plan loses its staged files', async () => {
 describe('a request is refused', () => {
   test('if there is nothing to install', async () => {
     const hosts = await startHosts(UPDATES.leftOut);
-    expect((await hosts.request('update-hosts prod')).text).toMatch(/no updates to install.*Left out: ceph-common/s);
+    expect((await hosts.request('update-hosts prod')).text).toMatch(
+      /no updates that update-hosts can install.*: ceph-common/s,
+    );
     expect(await hosts.readState()).toBeUndefined();
+  });
+
+  test("with each member's reason", async () => {
+    const hosts = await startHosts(UPDATES.library);
+    for (const name of ['m1', 'm2']) hosts.site.member(name).faults.store = 'refuses';
+    hosts.getPackages('m3').system = 'rocky';
+    expect((await hosts.request('update-hosts prod')).text).toMatch(
+      /m1 could not fetch.*same applies to m2.*m3.*rocky/s,
+    );
   });
 
   test('for another system, and the other hosts lose their staged files', async () => {

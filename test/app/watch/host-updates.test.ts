@@ -12,6 +12,7 @@ import { listHostUpdates } from '../../../src/domain/diagnosis/host-updates.ts';
 import { createCachedStorage } from '../../../src/cli/query/host-updates-cache.ts';
 import { DAY_MS, HOUR_MS } from '../../../src/domain/time/units.ts';
 import { INITIAL_WATCH_STATE } from '../../../src/domain/watch/watch-state.ts';
+import { META_KEYS } from '../../../src/ports/meta-keys.ts';
 import { flushEventLoop } from '../../engine/model/gates.ts';
 import { aCluster } from '../../support/observation/cluster.ts';
 import { buildObservation, NOW, UNREACHABLE } from '../../support/observation/observation.ts';
@@ -24,11 +25,11 @@ import { createWorld } from '../world.ts';
 const CLUSTER = { ...aCluster(), watchEveryMs: 60_000 };
 const PROGRAM = { uid: 0, code: '', isCurrent: true, groups: [], isForced: true };
 const KERNELS = { running: '6.12.1', installed: [{ version: '6.12.1', installedAt: 0 }] };
-const OPENSSL = { name: 'libssl3', isSecurity: true, scope: 'host' };
-const TZDATA = { name: 'tzdata', isSecurity: false, scope: 'host' };
+const OPENSSL = { name: 'libssl3', isSecurity: true, obstacle: null };
+const TZDATA = { name: 'tzdata', isSecurity: false, obstacle: null };
 const MINUTE_MS = 60_000;
 
-const listed = (packages, lists = [{ date: NOW - DAY_MS, validUntil: null }]) => ({ kind: 'listed', packages, lists });
+const listed = (updates, lists = [{ date: NOW - DAY_MS, validUntil: null }]) => ({ kind: 'listed', updates, lists });
 
 /** The tests change m1. The other members are up to date. */
 function setUp(m1 = {}) {
@@ -91,8 +92,8 @@ function setUp(m1 = {}) {
 describe('status', () => {
   test('gives the counts and the command, and the cluster stays healthy', async () => {
     const leftOut = [
-      { name: 'incus', isSecurity: true, scope: 'cluster' },
-      { name: 'vim', isSecurity: false, scope: 'held' },
+      { name: 'incus', isSecurity: true, obstacle: 'cluster' },
+      { name: 'vim', isSecurity: false, obstacle: 'phase' },
     ];
     const { text, findings, m1 } = await setUp({ apt: listed([OPENSSL, TZDATA, ...leftOut]) }).status();
     expect(m1).toMatchObject({
@@ -107,9 +108,32 @@ describe('status', () => {
     expect(text).toContain('apt holds back: 1 (no security) on m1.');
   });
 
+  test('names a security update that a pin hides, with its host and the reason', async () => {
+    const sudo = { name: 'sudo', isSecurity: true, obstacle: 'pin' };
+    const { text, m1 } = await setUp({ apt: listed([sudo]) }).status();
+    expect(m1).toMatchObject({
+      updates: { held: { security: 1 } },
+      securityUpdates: [{ name: 'sudo', obstacle: 'pin' }],
+    });
+    expect(text).toMatch(/left out on m1: sudo \(kept back by an apt pin/);
+    expect(text).not.toContain('No pending updates');
+  });
+
+  test('trusts no count that 0.8.0 has stored, and keeps since when its security updates wait', async () => {
+    const { world, reads, status } = setUp({ apt: listed([OPENSSL]) });
+    const answer = { kind: 'listed', packages: [], lists: [{ date: NOW, validUntil: null }] };
+    const apt = { stamp: 'first', at: NOW, answer };
+    const stored = { m1: { triedAt: NOW, apt, services: null, securitySince: { libssl3: NOW - DAY_MS } } };
+    await world.store.setMeta(META_KEYS.hostUpdates('prod'), JSON.stringify(stored));
+    expect((await status()).m1.securityUpdatesSince).toBe(new Date(NOW - DAY_MS).toISOString());
+    expect(reads).toEqual(['all']);
+  });
+
   test('does not offer the command while the cluster has a run, which would refuse it', () => {
     const counts = { host: { total: 1, security: 1 }, cluster: { total: 0 }, held: { total: 0 } };
-    const hosts = [{ member: 'm1', pending: { kind: 'known', counts }, unusedKernel: null }];
+    const hosts = [
+      { member: 'm1', pending: { kind: 'known', counts, securityUpdates: [OPENSSL] }, unusedKernel: null },
+    ];
     const text = JSON.stringify(hostUpdatesBlocks('prod', hosts, { pkg: {}, hasActiveRun: true, now: NOW }));
     expect(text).toContain('Pending updates: 1 (1 security) on m1.');
     expect(text).not.toContain('update-hosts');
@@ -144,11 +168,7 @@ describe('status', () => {
     ['stale-lists', { apt: listed([], [{ date: NOW - DAY_MS, validUntil: NOW - 1 }]) }, 'apt-get update'],
     ['read-failed', { apt: { kind: 'failed', text: 'E: Malformed entry' } }, 'E: Malformed entry'],
     ['no-apt', { facts: { aptStamp: null } }, 'only from apt'],
-    [
-      'program-outdated',
-      { facts: { aptStamp: undefined, program: { ...PROGRAM, isCurrent: false } } },
-      'lockstep update-program',
-    ],
+    ['program-outdated', { facts: { program: { ...PROGRAM, isCurrent: false } } }, 'lockstep update-program'],
     ['not-read', { facts: { overload: 'load 40' } }, 'not been read'],
     ['not-read', { facts: { unfinishedPackages: { packages: [], isBusy: true } } }, 'not been read'],
   ])('gives the reason %s instead of a count (%#)', async (reason, host, advice) => {
@@ -188,6 +208,7 @@ describe('status', () => {
 
 test.each([
   [{ apt: listed([OPENSSL, TZDATA]) }, 'later', ['pending updates: 2 (1 security) on m1']],
+  [{ apt: listed([{ ...OPENSSL, obstacle: 'hold' }]) }, 'later', ['security updates left out on m1']],
   [{ apt: listed([], []) }, 'none', ['pending updates unknown on m1']],
   [{ services: ['ssh'] }, 'later', ['reboot due on m1 for 2 h']],
   [{}, 'none', []],
@@ -285,7 +306,8 @@ describe('monitoring', () => {
     expect((await change({ kind: 'failed', text: 'E: broken' })).since).toBe(first.at);
     expect((await change(listed([], []))).since).toBe(first.at);
     expect((await change(listed([sudo]))).since).toBe(second.at);
-    expect((await change(listed([TZDATA, { ...sudo, scope: 'held' }]))).since).toBeNull();
+    expect((await change(listed([{ ...sudo, obstacle: 'pin' }]))).since).toBe(second.at);
+    expect((await change(listed([TZDATA]))).since).toBeNull();
   });
 });
 

@@ -177,7 +177,7 @@ tests:
           - exp_labels: {instance: a, cluster: prod, member: m1, severity: warning}
             exp_annotations:
               summary: A security update has been pending on m1 of prod for over 7 days
-              description: "To install it, run `/lxd update-hosts prod --security` in chat."
+              description: "Run `/lxd status prod` in chat. It has the command that installs it, or says what keeps it back."
               runbook: docs/operation.md#alerts
 
   - name: unknown updates alert even if the reason changes, but not for a host without apt or an unmonitored cluster

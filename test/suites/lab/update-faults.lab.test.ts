@@ -190,7 +190,7 @@ test('a failing DKMS build pauses the run with its error, and a retry works with
   await offerUpdate(lab, 'failing-dkms');
   const { order, approve, expectChangedOnly, expectUpdated } = await request();
 
-  expectPaused(await approve(), { reason: 'updates-failed' }, order[0], '/var/lib/dkms/lab-driver/');
+  expectPaused(await approve(), { reason: 'updates-dkms' }, order[0], '/var/lib/dkms/lab-driver/');
   await expectChangedOnly(order[0]);
 
   await runOnAll(lab, `${APT} remove ${DRIVER_PACKAGE}`);

@@ -6,17 +6,27 @@ import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { onTestFinished } from 'vitest';
 import { buildCall, type CallArguments } from '../../../src/lxd/call.ts';
+import { LXD_STEP_CATALOG } from '../../../src/engine/step-catalog.ts';
+import { parseFrame } from '../../../src/lxd/parse/frame.ts';
+import { parseHostUpdates } from '../../../src/lxd/parse/pending-updates.ts';
+import { parseStagedUpdates } from '../../../src/lxd/parse/staged-updates.ts';
+import { buildPendingUpdatesCall } from '../../../src/lxd/probe-calls.ts';
+import { buildStageUpdatesCall } from '../../../src/lxd/staging.ts';
 import { parseStepResult } from '../../../src/lxd/step-result.ts';
 import { createOnlineIncusMember, setUnit } from './incus-member.ts';
 
 const DAEMON = 'usr/libexec/incus/incusd';
+/** The directory of the apt to test, if that is not the machine's. */
+const APT_BIN = process.env['LOCKSTEP_TEST_APT'] ?? '/usr/bin';
 
 export type MaintainerScripts = Partial<Record<'preinst' | 'postinst' | 'prerm' | 'postrm', string>>;
 
-interface DummyPackage {
+export interface DummyPackage {
   readonly name: string;
   readonly version: string;
   readonly depends?: string;
+  /** Further fields of its control file. */
+  readonly fields?: Readonly<Record<string, string>>;
   readonly scripts?: MaintainerScripts;
   /** The shell code of the daemon, which only `incus-base` has. */
   readonly daemon?: string;
@@ -80,7 +90,7 @@ export class AptMember {
     root.standIn('dpkg', `#!/bin/sh\nexec /usr/bin/dpkg ${options} "$@"\n`);
     root.standIn('dpkg-query', `#!/bin/sh\nexec /usr/bin/dpkg-query --admindir=${root.at('var/lib/dpkg')} "$@"\n`);
     for (const name of ['apt-get', 'apt-cache', 'apt-config', 'apt-mark'])
-      root.standIn(name, `#!/bin/sh\nAPT_CONFIG=${root.at('apt.conf')} exec /usr/bin/${name} "$@"\n`);
+      root.standIn(name, `#!/bin/sh\nAPT_CONFIG=${root.at('apt.conf')} exec ${APT_BIN}/${name} "$@"\n`);
     const settings = [
       `Dir "${root.path}/";`,
       `Dir::State::status "${root.at('var/lib/dpkg/status')}";`,
@@ -104,17 +114,27 @@ export class AptMember {
 
   /** Adds a package to the repository, and returns its file. */
   offer(dummy: DummyPackage): string {
-    const { name, version, depends, scripts = {}, daemon = `echo ${version}`, files = {}, suite } = dummy;
+    const { file, record } = this.build(dummy);
+    this.#addToIndex(dummy.suite, record);
+    return file;
+  }
+
+  /** Writes a package's file into the repository, and returns it with its record for an index. */
+  build(dummy: DummyPackage): { readonly file: string; readonly record: string } {
+    const { name, version, depends, scripts = {}, daemon = `echo ${version}`, files = {} } = dummy;
     const { root } = this;
-    const control = [
-      `Package: ${name}`,
-      `Source: ${dummy.source ?? name.split('-')[0]}`,
-      `Version: ${version}`,
-      'Architecture: all',
-      'Maintainer: Lockstep',
-      'Description: dummy',
-      ...(depends === undefined ? [] : [`Depends: ${depends}`]),
-    ].join('\n');
+    const control = Object.entries({
+      Package: name,
+      Source: dummy.source ?? name.split('-')[0],
+      Version: version,
+      Architecture: 'all',
+      Maintainer: 'Lockstep',
+      Description: 'dummy',
+      ...(depends !== undefined && { Depends: depends }),
+      ...dummy.fields,
+    })
+      .map(([field, value]) => `${field}: ${value}`)
+      .join('\n');
     root.remove('package');
     root.put('package/DEBIAN/control', `${control}\n`);
     for (const [phase, code] of Object.entries(scripts))
@@ -127,8 +147,8 @@ export class AptMember {
     this.must(`chmod 755 package/DEBIAN && dpkg-deb -Znone -b package repository/${file}`);
     const bytes = readFileSync(root.at(`repository/${file}`));
     const sha256 = createHash('sha256').update(bytes).digest('hex');
-    this.#addToIndex(suite, `${control}\nFilename: ./${file}\nSize: ${bytes.length}\nSHA256: ${sha256}\n`);
-    return `repository/${file}`;
+    const record = `${control}\nFilename: ./${file}\nSize: ${bytes.length}\nSHA256: ${sha256}\n`;
+    return { file: `repository/${file}`, record };
   }
 
   #addToIndex(suite: string | undefined, record: string): void {
@@ -158,6 +178,28 @@ export class AptMember {
     if (result.kind !== 'said') throw new Error(`${command} has no result: ${stdout.toString()}${stderr}`);
     const { error = '', 'error-2': rest = '' } = result.values;
     return { ...result.values, status: result.status, error: `${error}${rest}`.replaceAll('~', ' ') };
+  }
+
+  /** Stages the updates, and returns what Lockstep reads from the member's answer. */
+  stage(options: { readonly isSecurityOnly?: boolean; readonly isPreview?: boolean } = {}) {
+    const call = buildStageUpdatesCall({ isSecurityOnly: false, isPreview: false, ...options });
+    const { stdout, stderr, code } = this.root.call(call);
+    const result = parseStepResult(call.command, stdout, code);
+    if (result.kind !== 'said' || result.status !== 'done')
+      throw new Error(`not staged: ${stdout.toString()}${stderr}`);
+    return parseStagedUpdates(stdout, result.values);
+  }
+
+  /** Returns the note that a run records for `tidy-updates`. */
+  tidy() {
+    const { stdout, code } = this.root.call(buildCall('tidy-updates', {}));
+    return LXD_STEP_CATALOG.readStep({ call: { kind: 'tidy-updates' } }, stdout, code).note;
+  }
+
+  /** Returns apt's answer as `status` gets it. */
+  readUpdates() {
+    const { stdout } = this.root.call(buildPendingUpdatesCall('nonce', 'all'));
+    return parseHostUpdates(parseFrame(stdout, 'nonce').value.parts).apt;
   }
 
   /** Returns the version that the running daemon was started from. */

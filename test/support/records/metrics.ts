@@ -31,6 +31,10 @@ export function aProbeSample(overrides: Partial<ProbeMetrics> = {}): ProbeMetric
             cluster: { total: 2, security: 1 },
             held: { total: 0, security: 0 },
           },
+          securityUpdates: [
+            { name: 'ceph-common', isSecurity: true, obstacle: 'cluster' },
+            { name: 'sudo', isSecurity: true, obstacle: null },
+          ],
           listsDate: PROBED_AT,
         },
         securitySince: PROBED_AT - 60_000,

@@ -9,6 +9,7 @@ const ON_SNAP = ['snap-lxd '];
 const ON_INCUS = ['deb-incus '];
 
 const MEMBER_STEPS = {
+  'test/lxd/apt-policy.sampled.test.ts': ['in story 3', 'in story 4'],
   'test/lxd/apt-upgrade.integration.test.ts': [
     'has a timer that can be stopped',
     'enable units, but not start or stop them',

@@ -4,16 +4,27 @@ import type { ClusterObservation, MemberObservation, SnapChange } from '../../ob
 import { findPendingKernel } from '../facts/kernels.ts';
 import { affectsLxd } from './snap-state.ts';
 
+export const REBOOT_CAUSES = ['kernel', 'flag', 'services', 'snap'] as const;
+
+/** `names` are the kernel, the packages that have asked for the reboot, or the services. Untrusted member output. */
+export interface RebootCause {
+  readonly kind: (typeof REBOOT_CAUSES)[number];
+  readonly names: readonly string[];
+}
+
+/** Returns the strongest reason for a reboot. */
+export function findRebootCause(host: MemberObservation, outdatedServices: readonly string[]): RebootCause | undefined {
+  const kernel = findPendingKernel(host);
+  if (kernel !== undefined) return { kind: 'kernel', names: [kernel.version] };
+  if (outdatedServices.length > 0) return { kind: 'services', names: outdatedServices };
+  if (host.facts?.isRebootRequired === true) return { kind: 'flag', names: host.facts.rebootRequiredBy ?? [] };
+  return listWaitingChanges(host).length > 0 ? { kind: 'snap', names: [] } : undefined;
+}
+
 /** Null if nothing asks for a reboot but the running kernel is not among the installed ones, or they are unknown. */
 export function needsReboot(observation: MemberObservation, outdatedServices: readonly string[] = []): boolean | null {
-  const { isRebootRequired, kernels } = observation.facts ?? {};
-  if (
-    isRebootRequired === true ||
-    outdatedServices.length > 0 ||
-    findPendingKernel(observation) !== undefined ||
-    listWaitingChanges(observation).length > 0
-  )
-    return true;
+  if (findRebootCause(observation, outdatedServices) !== undefined) return true;
+  const kernels = observation.facts?.kernels;
   return kernels?.installed.some(({ version }) => version === kernels.running) === true ? false : null;
 }
 

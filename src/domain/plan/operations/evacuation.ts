@@ -70,6 +70,8 @@ interface RebootedHost {
   readonly osds: readonly number[];
   /** Set if the host reboots only if a reboot is due at its turn. It says what was expected at the request. */
   readonly expected?: RebootExpectation;
+  /** The card announced no reboot of this host, so the run skips even one that has become due. */
+  readonly staysUp?: true;
 }
 
 export interface RebootTypes {

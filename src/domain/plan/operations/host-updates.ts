@@ -3,6 +3,7 @@ import { sha256 } from '../../common/canonical-json.ts';
 import type { MemberName } from '../../common/ids.ts';
 import type { Result } from '../../common/result.ts';
 import type { FailedUpdate } from '../../observation/failed-updates.ts';
+import type { UpdateObstacle } from '../../observation/host-updates.ts';
 import type { StagingFailure } from '../../observation/snap-updates.ts';
 import type { RebootTypes } from './evacuation.ts';
 
@@ -14,7 +15,7 @@ export interface StagedPackage {
   /** The hash of the package's file, according to the package lists. */
   readonly sha256: string;
   readonly isSecurity: boolean;
-  /** A running service has mapped one of its files. */
+  /** A running service uses it, or its script can ask for a reboot. */
   readonly isLoaded: boolean;
 }
 
@@ -28,6 +29,8 @@ export interface LeftOutPackage {
   readonly name: string;
   readonly isSecurity: boolean;
   readonly reason: (typeof LEFT_OUT_REASONS)[number];
+  /** Absent for `not-security`, and in a plan of 0.8.0. */
+  readonly obstacle?: UpdateObstacle;
 }
 
 export interface HostUpdates {
@@ -36,6 +39,8 @@ export interface HostUpdates {
   readonly leftOut: readonly LeftOutPackage[];
   /** Without a suite whose name ends in `-security`, no update can be recognized as a security update. */
   readonly hasSecuritySource: boolean;
+  /** The sources without a security suite that could not be fetched. Untrusted member output. */
+  readonly failedSources?: readonly string[];
 }
 
 export type StagedUpdates = ReadonlyMap<MemberName, Result<HostUpdates, StagingFailure>>;
@@ -46,7 +51,12 @@ export interface UpdateHostsTypes {
 }
 
 export interface HostUpdateRefusals {
-  'updates-not-staged': { readonly member: MemberName; readonly failure: StagingFailure };
+  /** `others` have failed in the same way. */
+  'updates-not-staged': {
+    readonly member: MemberName;
+    readonly failure: StagingFailure;
+    readonly others?: readonly MemberName[];
+  };
   'update-held': { readonly members: readonly MemberName[]; readonly failure: FailedUpdate };
   'no-updates': { readonly updates: readonly HostUpdates[]; readonly isSecurityOnly: boolean };
 }

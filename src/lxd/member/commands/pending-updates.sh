@@ -3,10 +3,8 @@
 #
 #   services-only=yes  leave out the updates
 #
-# The part `updates` has these lines:
-#
-#   update NAME security|other host|cluster|held    `cluster` includes what needs a new version of such a package
-#   lists DATE;VALID_UNTIL                          once for each security suite that has package lists
+# The part `apt` has the records of lib/pending-updates.sh, and `lists DATE;VALID_UNTIL` for each security suite that has
+# package lists.
 . lib/outdated-services.sh
 . lib/pending-updates.sh
 . probe/frame.sh
@@ -26,17 +24,16 @@ run_pending_updates() {
   capture_unlimited outdated print_outdated_services
   if [ -z "$is_services_only" ]; then
     # Only an empty part is replaced by its errors.
-    capture_unlimited updates print_host_updates
-    [ "$(first_line "$parts_dir/updates.rc")" = 0 ] || : >"$parts_dir/updates"
+    capture_unlimited apt print_host_updates
+    [ "$(first_line "$parts_dir/apt.rc")" = 0 ] || : >"$parts_dir/apt"
   fi
   print_frame
 }
 
-# print_security_lists APT_OPTION...: without lists, apt reports neither updates nor an error. The files of a source that
-# was removed do not count.
+# Without lists, apt reports neither updates nor an error. The files of a source that was removed do not count.
 # shellcheck disable=SC2016,SC2086 # apt expands its own format, and the options are split on purpose.
 print_security_lists() {
-  targets=$(apt-get $READ_ONLY_APT_OPTIONS "$@" indextargets --no-release-info --format '$(RELEASE) $(FILENAME)' \
+  targets=$(apt-get $query_options indextargets --no-release-info --format '$(RELEASE) $(FILENAME)' \
     'Created-By: Packages') || return 1
   printf '%s\n' "$targets" | while read -r suite list_file; do
     case $suite in *-security) set -- "$list_file"* ;; *) continue ;; esac
@@ -56,25 +53,8 @@ print_cache_option() {
   echo "-o Dir::Cache::pkgcache=$parts_dir/pkgcache.bin"
 }
 
-# A package that is only installed as a new dependency is not an update.
-# shellcheck disable=SC2086 # The options and names are split on purpose.
 print_host_updates() {
-  cache_option=$(print_cache_option)
-  print_security_lists $cache_option && print_pending_updates $cache_option >"$parts_dir/pending" || return 1
-  pending=$(cat "$parts_dir/pending") kept=$(print_kept_packages)
-  allowed=$pending kept_policies=
-  if echo "$pending" | grep -q ' cluster$'; then
-    print_selection_preferences >"$parts_dir/selection.pref"
-    allowed=$(print_pending_updates $cache_option -o "Dir::Etc::Preferences=$parts_dir/selection.pref") || return 1
-  fi
-  [ -z "$kept" ] || kept_policies=$(apt-cache $READ_ONLY_APT_OPTIONS $cache_option policy $kept) || return 1
-  {
-    echo "$kept_policies" | parse_security_updates | sed 's/^/security /'
-    echo "$allowed" | sed 's/^/allowed /'
-    echo "$pending" | sed 's/^/pending /'
-    echo "$kept" | sed 's/^/kept /'
-  } | awk 'NF < 2 { next }
-    { has[$1, $2] = 1 }
-    $1 == "pending" && $3 != "-" { print "update", $2, $5, (("allowed", $2) in has ? "host" : "cluster") }
-    $1 == "kept" { print "update", $2, (("security", $2) in has ? "security" : "other"), "held" }'
+  query_dir=$parts_dir query_options="$READ_ONLY_APT_OPTIONS $(print_cache_option)"
+  : >"$query_dir/unfetched"
+  print_security_lists && print_update_records
 }

@@ -4,17 +4,14 @@
 #   security=yes  only the security updates, and what they depend on
 #   preview=yes   download no package, and keep no file
 #
-# These lines come before the result:
+# The records of lib/pending-updates.sh and lib/private-lists.sh come before the result, and these:
 #
-#   package NAME FROM VERSION SHA256 security|other loaded|idle    `loaded`: a running service has mapped one of its files
-#   left-out NAME security|other cluster|dependent|held|not-security
-. lib/download.sh
-. lib/host-updates.sh
+#   selected NAME FROM VERSION SHA256
+#   loaded NAME                        an update of this package, of any architecture, may make a reboot due
 . lib/outdated-services.sh
+. lib/private-lists.sh
 
 MAX_UPDATES=2000
-# The free space that must remain after the download: 256 MiB.
-UPDATES_RESERVE_BYTES=268435456
 
 define_stage_updates() {
   describe packages unlocked-change
@@ -47,50 +44,75 @@ update_private_lists() {
   for entry in etc/apt/sources.list etc/apt/sources.list.d var/lib/apt/lists; do
     [ ! -e "$ROOT/$entry" ] || cp -RLp "$ROOT/$entry" "$APT_DIR" || failed reason=write
   done
-  run_apt update --error-on=any || fail_with_apt_error apt-update
+  fetch_lists || fail_with_apt_error apt-update
   # shellcheck disable=SC2086 # The options are split on purpose.
   security_sources=$(apt-cache $APT_OPTIONS policy | grep -cE '^ *-?[0-9]+ [^ ]+ [^ ]*-security(/| )')
   [ -z "$is_security_only" ] || [ "$security_sources" != 0 ] || refused reason=no-security-source
 }
 
-# Sets $pending to all updates, $allowed to those that do without the cluster's packages, and $selected to those to
-# install. Filtering the list would not be enough, because another package could pull a new version of them in.
-# shellcheck disable=SC2046,SC2086 # The options and names are split on purpose.
-select_updates() {
-  print_selection_preferences >"$APT_DIR/selection.pref"
-  set -- $APT_OPTIONS -o "Dir::Etc::Preferences=$APT_DIR/selection.pref"
-  print_pending_updates $APT_OPTIONS >"$APT_DIR/pending" 2>"$APT_LOG" || fail_with_apt_error apt
-  pending=$(cat "$APT_DIR/pending") kept=$(print_kept_packages)
-  allowed=$(print_pending_updates "$@" 2>"$APT_LOG") || fail_with_apt_error apt
-  selected=$allowed
-  if [ -n "$is_security_only" ]; then
-    simulation=$(apt-get "$@" --simulate --no-remove install \
-      $(echo "$allowed" | awk '$2 != "-" && $4 == "security" { print $1 }') 2>"$APT_LOG") &&
-      selected=$(classify_installations "$simulation" "$@" 2>"$APT_LOG") || fail_with_apt_error apt
-  fi
-  ! echo "$selected" | grep -q ' cluster$' || refused reason=cluster-selected
-  [ "$(echo "$selected" | wc -l)" -le "$MAX_UPDATES" ] || refused reason=too-many-updates "limit=$MAX_UPDATES"
+# Prints the allowed updates that are, or follow, a version in a security suite.
+print_security_names() {
+  awk '$1 == "allowed" && $3 != "-" { target[$2] = $4 }
+    $1 != "version" { next }
+    $3 == target[$2] "" { is_included[$2] = 1 }
+    $2 in is_included && / security/ { print $2 }' "$APT_DIR/all-records" | sort -u
 }
 
-# Sets $records to NAME VERSION SHA256 FILE SIZE for each selected package. The hashes are those of the signed lists.
+# Sets $selected to NAME FROM VERSION for each package to install. The installer has the last word: what its own
+# simulation would not install, such as a downgrade and whatever needs that, is dropped.
+select_updates() {
+  print_update_records >"$APT_DIR/all-records" 2>"$APT_LOG" || fail_with_apt_error apt
+  selected=$allowed
+  if [ -n "$is_security_only" ]; then
+    # shellcheck disable=SC2046 # The names are split on purpose.
+    selected=$(print_installations selection.pref --no-remove install $(print_security_names) 2>"$APT_LOG") ||
+      fail_with_apt_error apt
+  fi
+  [ "$(echo "$selected" | wc -l)" -le "$MAX_UPDATES" ] || refused reason=too-many-updates "limit=$MAX_UPDATES"
+  manifest_file="$APT_DIR/manifest.new"
+  while [ -n "$selected" ]; do
+    echo "$selected" | cut -d ' ' -f 1,3 >"$manifest_file" || failed reason=write
+    simulate_installer apt
+    [ "$(echo "$installations" | sort)" != "$(echo "$selected" | sort)" ] || break
+    selected=$installations
+  done
+}
+
+# Reads `apt-cache show`, and prints NAME VERSION SHA256 FILE SIZE KIB SOURCE for each package's first record.
+parse_package_records() {
+  awk -v native="$(dpkg --print-architecture)" '
+    $1 == "Package:" { split("", field); field["Source:"] = $2; field["SHA256:"] = "-" }
+    /^[^ ]/ { field[$1] = $2 }
+    $0 != "" || !("Package:" in field) { next }
+    { name = field["Package:"]; architecture = field["Architecture:"]; version = field["Version:"] }
+    { key = (architecture == native || architecture == "all") ? name : name ":" architecture }
+    "Architecture-Variant:" in field { architecture = field["Architecture-Variant:"] }
+    { sub(/:/, "%3a", version); file = name "_" version "_" architecture ".deb" }
+    !seen[key]++ {
+      print key, field["Version:"], field["SHA256:"], file, field["Size:"] + 0, field["Installed-Size:"] + 0, field["Source:"]
+    }'
+}
+
+# Sets $records to those of the selected packages. The hashes are those of the signed lists.
 # shellcheck disable=SC2046,SC2086 # The options and names are split on purpose.
 describe_selected() {
-  records=
-  [ -n "$selected" ] || return 0
-  records=$({
-    { apt-cache $APT_OPTIONS show $(echo "$selected" | awk '{ print $1 "=" $3 }') && echo; } | parse_package_records | sed 's/^/record /'
-    echo "$selected" | sed 's/^/install /'
-  } | awk -v native="$(dpkg --print-architecture)" '
-    $1 == "record" { key = ($3 == native || $3 == "all") ? $2 : $2 ":" $3; if (!(key in known)) known[key] = $0; next }
-    { split(known[$2], record); version = $4; sub(/:/, "%3a", version)
-      print $2, $4, record[5], record[2] "_" version "_" record[3] ".deb", record[6] }' | sort)
-  ! echo "$records" | grep -qvE '^[^ ]+ [^ ]+ [0-9a-f]{64} ' || refused reason=no-package-hash
+  records=$({ apt-cache $APT_OPTIONS show $(echo "$selected" | awk '{ print $1 "=" $3 }') && echo; } | parse_package_records | sort)
+  [ "$(echo "$records" | grep -cE '^[^ ]+ [^ ]+ [0-9a-f]{64} ')" = "$(echo "$selected" | grep -c .)" ] ||
+    refused reason=no-package-hash
+  ! echo "$records" | cut -d ' ' -f 7 | grep -qE "$(print_cluster_pattern)" || refused reason=cluster-selected
+}
+
+# Writes how many bytes dpkg needs: what the packages grow by, and the old copy of the one that it is replacing.
+write_unpack_size() {
+  echo "$records" | awk 'FILENAME != "-" { before[$1] = $4; next }
+    $6 > before[$1] { growth += $6 - before[$1] }
+    before[$1] > largest { largest = before[$1] }
+    END { printf "%.0f\n", (growth + largest) * 1024 }' "$APT_DIR/installed" - >"$APT_DIR/unpack-bytes" || failed reason=write
 }
 
 # A file from an earlier request is used again if its hash is right. `download` also copies from a local source.
 # shellcheck disable=SC2046 # Names and versions have no spaces or wildcards.
 download_selected() {
-  manifest_file="$APT_DIR/manifest.new"
   echo "$records" | cut -d ' ' -f 1-4 >"$manifest_file" || failed reason=write
   missing_files=$(print_changed_files)
   missing=$(echo "$records" | awk -v files=" $(echo "$missing_files" | tr '\n' ' ')" 'index(files, " " $4 " ")')
@@ -102,42 +124,35 @@ download_selected() {
     run_apt download $(echo "$missing" | awk '{ print $1 "=" $2 }') || fail_with_apt_error apt-download
     chown -R "$(id -u)" "$APT_DIR/archives" && [ -z "$(print_changed_files)" ] || failed reason=write
   fi
+  # shellcheck disable=SC2086 # The command is split on purpose.
+  (exec_apt $installer_command --download-only --no-download) || fail_with_apt_error apt
+  require_unpack_space
   sync -f "$APT_DIR" && mv -f "$manifest_file" "$APT_DIR/manifest" || failed reason=write
 }
 
-# Prints the selected packages of which a service has mapped a file. Paths are compared without /usr, because dpkg may
-# know a file under /lib.
+# A package counts if a running service has mapped one of its files, if it has the unit of such a service, which it
+# restarts, or if its script can ask for a reboot. Paths are compared without /usr, because dpkg may know a file under /lib.
+# shellcheck disable=SC2016,SC2046 # dpkg-query expands its own format, and the names are split on purpose.
 print_loaded_packages() {
-  upgraded=$(echo "$selected" | awk 'NF > 0 && $2 != "-" { print $1 }')
-  [ -n "$upgraded" ] || return 0
-  # shellcheck disable=SC2086 # The names are split on purpose.
-  { print_loaded_files | sed 's/^/loaded /'; dpkg-query --listfiles $upgraded; } |
-    awk -v names="$(echo "$upgraded" | tr '\n' ' ')" '
-      BEGIN { split(names, name); position = 1 }
-      $1 == "loaded" { sub(/^\/usr/, "", $3); is_loaded[$3] = 1; next }
-      NF == 0 { position++; next }
-      { sub(/^\/usr/, "") }
-      $0 in is_loaded { print name[position] }'
+  {
+    print_loaded_files | awk '{ print "used", $2 }'
+    print_service_processes | awk '{ sub(/@.*/, "@", $2); print "used /lib/systemd/system/" $2 ".service\nused /etc/init.d/" $2 }'
+    dpkg-query -W -f 'package ${Package}\n${db-fsys:Files}' $(echo "$selected" | awk '$2 != "-" { print $1 }')
+  } | awk '{ path = $NF; sub(/^\/usr/, "", path) }
+    $1 == "used" { is_used[path] = 1; next }
+    $1 == "package" { name = $2; next }
+    path in is_used && !seen[name]++ { print "loaded", name }'
+  grep -ls reboot-required "$ROOT"/var/lib/dpkg/info/*.postinst | sed 's|.*/|loaded |; s/\(:.*\)*[.]postinst$//'
 }
 
-# shellcheck disable=SC2086 # The options and names are split on purpose.
-print_selection() {
-  {
-    echo "$records" | sed 's/^/record /'
-    print_loaded_packages | sed 's/^/loaded /'
-    [ -z "$kept" ] || apt-cache $APT_OPTIONS policy $kept | parse_security_updates | sed 's/^/security /'
-    echo "$selected" | sed 's/^/selected /'
-    echo "$allowed" | sed 's/^/allowed /'
-    echo "$pending" | sed 's/^/pending /'
-    echo "$kept" | sed 's/^/kept /'
-  } | awk 'NF < 2 { next }
-    $1 == "record" { hash[$2] = $4 }
-    { has[$1, $2] = 1 }
-    $1 == "selected" { print "package", $2, $3, $4, hash[$2], $5, (("loaded", $2) in has ? "loaded" : "idle") }
-    ("selected", $2) in has { next }
-    $1 == "kept" { print "left-out", $2, (("security", $2) in has ? "security" : "other"), "held" }
-    $1 == "pending" && $3 != "-" {
-      print "left-out", $2, $5, ($6 == "cluster" ? "cluster" : ("allowed", $2) in has ? "not-security" : "dependent") }'
+stage_selected() {
+  require_boot_space "$(print_new_packages "$selected")"
+  describe_selected
+  write_unpack_size
+  require_unpack_space
+  [ -n "$is_preview" ] || download_selected
+  { echo "$records" && echo "$selected"; } | awk 'NF > 3 { hash[$1] = $3; next } { print "selected", $0, hash[$1] }'
+  print_loaded_packages
 }
 
 run_stage_updates() {
@@ -146,9 +161,7 @@ run_stage_updates() {
   require_finished_packages
   update_private_lists
   select_updates
-  require_boot_space "$(print_new_packages "$selected")"
-  describe_selected
-  if [ -z "$is_preview" ] && [ -n "$selected" ]; then download_selected; fi
-  print_selection
-  finish_done "packages=$(echo "$selected" | grep -c .)" "security-sources=$security_sources"
+  [ -z "$selected" ] || stage_selected
+  cat "$APT_DIR/all-records"
+  finish_done "packages=$(echo "$selected" | grep -c .)" "security-sources=$security_sources" ${is_security_only:+security=yes}
 }

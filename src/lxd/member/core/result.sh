@@ -34,11 +34,16 @@ reject() {
 }
 
 # print_error_values TEXT: prints the text as the result values error and error-2, with `~` for each space. A value has
-# at most 200 characters, and LXD puts the cause at the end, so a longer text loses its middle. JSON escapes are decoded.
+# at most 200 characters, and LXD puts the cause at the end, so `[...]` replaces a longer text's middle. JSON escapes
+# are decoded.
 print_error_values() {
   error_text=$(printf '%s' "$1" | awk '{
     gsub(/\\\\/, ""); gsub(/\\u003c/, "<"); gsub(/\\u003e/, ">"); gsub(/\\u0026/, "\\&"); gsub(/\\([nrt]|u....)/, " ")
     printf "%s%s", (NR > 1 ? " " : ""), $0 }' | tr -d '\134~' | tr -c '!-}' '~')
   printf 'error=%.200s' "$error_text"
-  [ "${#error_text}" -le 200 ] || printf ' error-2=%s' "$(printf '%s' "$error_text" | tail -c +201 | tail -c 200)"
+  if [ "${#error_text}" -gt 400 ]; then
+    printf ' error-2=~[...]~%s' "$(printf '%s' "$error_text" | tail -c 193)"
+  elif [ "${#error_text}" -gt 200 ]; then
+    printf ' error-2=%s' "$(printf '%s' "$error_text" | tail -c +201)"
+  fi
 }

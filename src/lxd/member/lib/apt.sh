@@ -20,15 +20,19 @@ exec_apt() {
 }
 
 # print_apt_error LOG: prints the first error of the log's last command. dpkg only says that a script has failed, so the
-# script's last two lines come before that.
+# script's last two lines come before that. A kernel's later hooks can follow the one that has failed, so the errors of
+# DKMS and run-parts take their place.
 print_apt_error() {
   awk '
+    function quote() { return causes == "" ? earlier latest : causes }
     /^== / { message = ""; count = 0; is_complete = 0 }
     is_complete { next }
-    after_header { message = message earlier latest "[dpkg:" $0 "]"; after_header = 0; is_complete = 1; next }
+    after_header { message = message quote() "[dpkg:" $0 "]"; after_header = 0; is_complete = 1; next }
     /^dpkg: error processing/ { after_header = 1; next }
     /^(E:|dpkg: error)|Depends:/ { if (!index(message, $0) && count++ < 4) message = message $0 "\n"; next }
-    /^(== |Preparing to unpack |Unpacking |Setting up |Processing triggers |dpkg: )/ { earlier = latest = ""; next }
+    /^(== |Preparing to unpack |Unpacking |Setting up |Processing triggers |dpkg: )/ { causes = earlier = latest = ""; next }
+    /^(Error!|Consult )/ { causes = causes $0 "\n"; next }
+    /^run-parts: .* exited/ { causes = quote() $0 "\n"; next }
     /^Running in chroot/ || NF == 0 { next }
     { earlier = latest; latest = $0 "\n" }
     END { printf "%s", message }' "$1" | tr -s ' \n' ' '

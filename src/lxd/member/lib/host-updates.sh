@@ -9,6 +9,8 @@
 
 UPDATES_DIR="$ROOT/var/cache/lockstep-updates"
 UPDATES_UNIT=lockstep-updates
+# The free space that must remain after the download, and after the installation: 256 MiB.
+UPDATES_RESERVE_BYTES=268435456
 
 # use_updates_dir DIRECTORY: points apt, its log and the cancellation of downloads away from an upgrade's files.
 use_updates_dir() {
@@ -17,6 +19,7 @@ use_updates_dir() {
 -o Dir::Etc::SourceList=$1/sources.list -o Dir::Etc::SourceParts=$1/sources.list.d -o APT::Keep-Downloaded-Packages=true"
   # This cache is private, so even a listing may write it. Without it, every call of apt parses all lists again.
   APT_OPTIONS="$APT_OPTIONS -o Dir::Cache::pkgcache=pkgcache.bin -o Dir::Cache::srcpkgcache=srcpkgcache.bin"
+  query_dir=$1 query_options="$APT_OPTIONS -o Debug::NoLocking=1"
   # One line NAME VERSION SHA256 FILE for each package, sorted. The approval covers the first three fields.
   manifest_file="$1/manifest"
 }
@@ -40,6 +43,33 @@ require_approved_files() {
   [ "$(cut -d ' ' -f 1-3 "$manifest_file" | sha256sum | cut -c 1-64)" = "$approved_sha256" ] || refused reason=updates-replaced
   changed_files=$(print_changed_files | cut -d _ -f 1 | paste -s -d ,)
   [ -z "$changed_files" ] || refused reason=updates-changed "$(print_label_value packages "$changed_files")"
+}
+
+# Writes pins that allow only the manifest's versions, except for those that the host's own pins have since ruled out.
+# shellcheck disable=SC2046 # The option is split on purpose.
+write_approved_pins() {
+  print_versions "$(cut -d ' ' -f 1 "$manifest_file")" $(print_preferences_option selection.pref) >"$APT_DIR/versions" &&
+    awk 'FILENAME ~ /versions$/ { if ($5 != "candidate") is_ruled_out[$2, $3] = 1; else is_candidate[$2, $3] = 1; next }
+      !(($1, $2) in is_ruled_out) || ($1, $2) in is_candidate { printf "Package: %s\nPin: version %s\nPin-Priority: 990\n\n", $1, $2 }
+      END { print "Package: *\nPin: release *\nPin-Priority: -1" }' "$APT_DIR/versions" "$manifest_file" >"$APT_DIR/approved.pref"
+}
+
+# simulate_installer REASON: sets $installer_command to apt's arguments, and $installations to what they would install
+# now. It refuses if that is more than the manifest. A default release would outrank the pin against other versions.
+simulate_installer() {
+  write_approved_pins 2>"$APT_LOG" || fail_with_apt_error apt
+  installer_command="-o Dir::Etc::Preferences=$APT_DIR/approved.pref -o Dir::Etc::PreferencesParts=/dev/null \
+-o APT::Default-Release= -o APT::Get::Always-Include-Phased-Updates=true upgrade -qy --with-new-pkgs --no-remove --fix-broken"
+  # shellcheck disable=SC2086 # The command is split on purpose.
+  (exec_apt $installer_command --simulate) || finish_with_apt_error "$APT_LOG" refused "reason=$1"
+  installations=$(parse_installations <"$APT_LOG")
+  unapproved=$(echo "$installations" | awk 'FILENAME != "-" { is_approved[$1, $2] = 1; next }
+    NF > 0 && !(($1, $3) in is_approved) { printf ",%s", $1 }' "$manifest_file" -)
+  [ -z "$unapproved" ] || refused "reason=$1" "$(print_label_value packages "$unapproved")"
+}
+
+require_unpack_space() {
+  require_staging_space "$ROOT/usr" "$(($(first_line "$APT_DIR/unpack-bytes") + UPDATES_RESERVE_BYTES))" /usr usr-full
 }
 
 # require_boot_space NAMES: apt does not check /boot, and a kernel that does not fit is left without an initrd. The files

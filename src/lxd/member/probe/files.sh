@@ -80,6 +80,9 @@ print_file_facts() {
   first_line "$PROC/sys/kernel/random/boot_id"
   echo
   if [ -e "$ROOT/var/run/reboot-required" ]; then echo 'reboot-required yes'; else echo 'reboot-required no'; fi
+  [ ! -f "$ROOT/var/run/reboot-required.pkgs" ] || while IFS= read -r line; do
+    printf 'reboot-required-by %s\n' "$line"
+  done <"$ROOT/var/run/reboot-required.pkgs"
   print_kernel_facts
   print_apt_state
   print_mount mount-options "$DATABASE_DIR" self
@@ -92,7 +95,7 @@ print_file_facts() {
 print_apt_state() {
   [ -f "$DPKG_DIR/status" ] && [ -d "$ROOT/etc/apt" ] || { echo 'apt-state none'; return 0; }
   stat -c 'apt-state %.Y' "$DPKG_DIR/status" "$ROOT/var/lib/apt/lists" \
-    "$ROOT"/etc/apt/sources.list* "$ROOT"/etc/apt/preferences* "$ROOT"/etc/apt/*.d/*
+    "$ROOT"/etc/apt/apt.conf* "$ROOT"/etc/apt/sources.list* "$ROOT"/etc/apt/preferences* "$ROOT"/etc/apt/*.d/*
 }
 
 # collect_certificate DIRECTORY NAME: adds the first certificate in that PEM file, as Base64. Anything else in the

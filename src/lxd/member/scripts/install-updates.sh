@@ -3,12 +3,13 @@
 export RESTART_LOG UCF_FORCE_CONFFOLD=1 APT_LISTCHANGES_FRONTEND=none
 
 # A service that a package wanted to restart still runs the old version, also if it is a script, which no mapped file shows.
+# Each line of the log has the package, and its arguments for systemctl.
 request_reboot_for_services() {
   [ -f "$RESTART_LOG" ] || return 0
-  tr ' ' '\n' <"$RESTART_LOG" | grep -vE '^(-|$)|start$' | sort -u | while read -r unit; do
-    case $(systemctl show --value --property=MainPID "$unit" 2>/dev/null) in
-      [1-9]*) [ -e "$REBOOT_FLAG" ] || echo '*** System restart required ***' >"$REBOOT_FLAG" ;;
-    esac
+  awk '{ for (i = 2; i <= NF; i++) if ($i !~ /^-|start$/) print $1, $i }' "$RESTART_LOG" | sort -u | while read -r package unit; do
+    case $(systemctl show --value --property=MainPID "$unit" 2>/dev/null) in [1-9]*) ;; *) continue ;; esac
+    [ -e "$REBOOT_FLAG" ] || echo '*** System restart required ***' >"$REBOOT_FLAG"
+    [ "$package" = - ] || grep -qsxF "$package" "$REBOOT_FLAG.pkgs" || echo "$package" >>"$REBOOT_FLAG.pkgs"
   done
 }
 

@@ -16,7 +16,7 @@ done
 
 # The units that were meant to start or restart are noted, because they may still run the old version.
 case " $* " in
-  *start\ *) echo "$*" >>"${RESTART_LOG:-/dev/null}" ;;
+  *start\ *) echo "${DPKG_MAINTSCRIPT_PACKAGE:--} $*" >>"${RESTART_LOG:-/dev/null}" ;;
 esac
 
 PATH=${PATH##*"${0%/*}:"}

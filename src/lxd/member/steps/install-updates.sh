@@ -1,6 +1,6 @@
 # Installs the approved updates while the instances keep running. apt may choose only among the approved versions, and
-# skips a package that has since been held, removed or updated further. It runs in a unit of its own, so dpkg is not
-# interrupted when Lockstep or its connection goes away. No service is restarted.
+# skips a package that has since been held, pinned, removed or updated further. It runs in a unit of its own, so dpkg is
+# not interrupted when Lockstep or its connection goes away. No service is restarted.
 . lib/host-updates.sh
 # ShellCheck checks this one on its own.
 # shellcheck source=/dev/null
@@ -9,7 +9,6 @@
 UPDATES_LOCK_WAIT_S=120
 # A package script may build ZFS for a new kernel.
 UPDATES_SCRIPT_TIMEOUT_S=3000
-UPDATES_COMMAND='upgrade -qy --with-new-pkgs --no-remove --fix-broken'
 
 define_install_updates() {
   describe packages change
@@ -27,27 +26,9 @@ select_update_records() {
   outcome_file="$record_dir/updates-outcome"
 }
 
-# The host's own pins were applied when the updates were selected.
-restrict_apt_to_manifest() {
-  awk '{ printf "Package: %s\nPin: version %s\nPin-Priority: 990\n\n", $1, $2 }
-    END { print "Package: *\nPin: release *\nPin-Priority: -1" }' "$manifest_file" >"$APT_DIR/approved.pref" || failed reason=write
-  APT_OPTIONS="$APT_OPTIONS -o Dir::Etc::Preferences=$APT_DIR/approved.pref -o Dir::Etc::PreferencesParts=/dev/null \
--o APT::Get::Always-Include-Phased-Updates=true"
-}
-
-# Sets $installations to what apt would install now.
-require_approved_installations() {
-  # shellcheck disable=SC2086 # The command is split on purpose.
-  (exec_apt $UPDATES_COMMAND --simulate) || finish_with_apt_error "$APT_LOG" refused reason=updates-conflict
-  installations=$(parse_installations <"$APT_LOG")
-  unapproved=$(echo "$installations" | awk 'FILENAME != "-" { is_approved[$1, $2] = 1; next }
-    NF > 0 && !(($1, $3) in is_approved) { printf ",%s", $1 }' "$manifest_file" -)
-  [ -z "$unapproved" ] || refused reason=updates-conflict "$(print_label_value packages "$unapproved")"
-}
-
 start_updates_installer() {
   write_installer_script "$APT_DIR/install" print_install_updates_script \
-    UPDATES_COMMAND "$UPDATES_COMMAND" \
+    UPDATES_COMMAND "$installer_command" \
     OUTCOME_FILE "$outcome_file" \
     RESTART_LOG "$record_dir/updates-restarts" \
     REBOOT_FLAG "$ROOT/var/run/reboot-required" \
@@ -108,6 +89,9 @@ await_updates_installer() {
   if tail -n 200 "$(print_install_log_path)" | awk '/^== / { is_full = 0 } /No space left on device/ { is_full = 1 } END { exit !is_full }'; then
     finish_with_apt_error "$(print_install_log_path)" failed reason=updates-no-space
   fi
+  case $(print_apt_error "$(print_install_log_path)") in
+    *dkms* | *'module build'*) finish_with_apt_error "$(print_install_log_path)" failed reason=updates-dkms ;;
+  esac
   finish_with_apt_error "$(print_install_log_path)" failed reason=updates-failed
 }
 
@@ -117,8 +101,8 @@ run_install_updates() {
   if ! is_unit_busy "$UPDATES_UNIT" && [ "$(first_line "$outcome_file")" != 0 ]; then
     await_dpkg_lock "$UPDATES_LOCK_WAIT_S" || finish_with_apt_error "$APT_LOG" refused reason=dpkg-locked
     require_approved_files
-    restrict_apt_to_manifest
-    require_approved_installations
+    simulate_installer updates-conflict
+    [ -e "$attempted_file" ] || require_unpack_space
     require_boot_space "$(print_new_packages "$installations")"
     start_updates_installer
   fi
