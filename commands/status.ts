@@ -38,6 +38,9 @@ export const status = defineCommand({
     'cluster status',
     'cluster health',
     'lxc info',
+    'updates',
+    'patches',
+    'pending updates',
   ],
   handle(ctx, { cluster, member, since }) {
     if (cluster === null) return showAllClusters(ctx, since);

@@ -21,7 +21,19 @@ export const updateHosts = defineCommand({
     'update-hosts prod --at window --include-new-instances',
     'update-hosts prod m2 --dry-run',
   ],
-  synonyms: ['update hosts', 'patch hosts'],
+  synonyms: [
+    'update',
+    // For a line that only `upgrade` accepts, such as `update prod to 5.21.4`.
+    ['update', 'upgrade'],
+    'patch',
+    'install updates',
+    'install patches',
+    'apply updates',
+    'apply patches',
+    'apt upgrade',
+    ['install security updates', 'update-hosts --security'],
+    ['apply security updates', 'update-hosts --security'],
+  ],
   handle: (ctx, values) =>
     requestHostMaintenance(ctx, 'update-hosts', values, values.security ? { security: true } : {}),
 });

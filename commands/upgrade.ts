@@ -27,11 +27,11 @@ export const upgrade = defineCommand({
     'upgrade prod --at "tue 02:00" --reason "monthly update"',
   ],
   synonyms: [
-    'update',
+    'update lxd',
+    'update incus',
     'refresh',
     'snap refresh',
     'snap refresh lxd',
-    ['updates', 'upgrade --dry-run'],
     ['snap refresh --list', 'upgrade --dry-run'],
   ],
   isReadOnly: (values) => values['dry-run'] === true,

@@ -74,7 +74,7 @@ async function main({ name, args }: SplitArguments): Promise<number> {
   if (args.some((arg) => arg !== 'help' && HELP.has(arg))) return help(name);
   if (isCliCommandName(name)) return (await LOADERS[name]())(args);
   const exitCode = await (await import('./cli/console/service-command.ts')).serviceCommand(name, args);
-  return exitCode ?? (await import('./cli/help/help-command.ts')).reportUnknownCommand(name);
+  return exitCode ?? (await import('./cli/help/help-command.ts')).reportUnknownCommand(name, args);
 }
 
 async function help(name: string | undefined, exitCode = 0): Promise<number> {

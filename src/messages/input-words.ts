@@ -51,7 +51,8 @@ export const STOP_WORDS: ReadonlySet<string> = new Set([
   ...COMMAND_TRAILERS,
   ...words(`a an it its this that there we i you me us my our your with to about if whether be been so still again now
     right currently today yet all everything things api database db really just show tell list get give see look
-    looks looking many much exactly here hi hello hey need open active current recent latest last`),
+    looks looking many much exactly here hi hello hey need needs missing outstanding open active current recent
+    latest last`),
 ]);
 
 /** Words that turn a decision into a question about it, as in `reject or approve?`. */
@@ -79,13 +80,18 @@ export const TOPICS: readonly Topic[] = [
   topic('ok-to-stop', IS_SAFE, 'stop reboot restart shut shutdown take power lose'),
   topic('ok-to-stop', 'stop shut shutdown poweroff'),
   topic('check', IS_SAFE, 'upgrade upgrading update downgrade downgrading refresh go move to safe'),
-  topic('upgrade --dry-run', 'can could any there available need', 'upgrade upgrades update updates newer'),
+  topic('status', 'security os kernel apt package packages', 'upgrade upgrades fix fixes'),
+  topic('upgrade --dry-run', 'can could any there available need', 'upgrade upgrades newer'),
+  topic('upgrade --dry-run', 'lxd incus', 'update updates'),
   topic('explain', 'why'),
   topic('timeline', 'happened changed history events timeline'),
   topic('timeline', 'who when', 'did approved rejected restarted upgraded rebooted'),
   topic('incident list', 'incident incidents outage outages'),
   topic('incident list', 'who whos', 'leading leads handling working'),
-  topic('runs', 'approval approvals approve approved pending waiting scheduled progress run runs recovery'),
+  topic('runs', 'approval approvals approve approved scheduled progress run runs recovery'),
+  topic('status', 'update updates updated updating patch patches patched patching unpatched outdated'),
+  topic('status', 'up', 'date'),
+  topic('runs', 'pending waiting'),
   topic('watch list', 'muted monitored watched watching monitoring'),
   topic('logs', 'log logs journal'),
   topic('warnings', 'warning warnings'),

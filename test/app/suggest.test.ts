@@ -41,10 +41,11 @@ describe('an unknown command', () => {
     });
   });
 
-  test('is a synonym for at most one command, and no synonym is a command name', () => {
-    const synonyms = COMMANDS.flatMap((command) => command.synonyms ?? []).map((each) =>
-      typeof each === 'string' ? each : each[0],
-    );
+  test('is a synonym in at most one definition, and no synonym is a command name', () => {
+    // Within one definition, a phrase may have a second meaning, whose order is then explicit.
+    const synonyms = COMMANDS.flatMap((command) => [
+      ...new Set((command.synonyms ?? []).map((each) => (typeof each === 'string' ? each : each[0]))),
+    ]);
     expect(new Set(synonyms).size).toBe(synonyms.length);
     expect(synonyms.filter((word) => COMMANDS.some(({ name }) => name === word))).toEqual([]);
   });

@@ -147,7 +147,7 @@ export interface Definition<P extends Params> {
    * Words or phrases that stand for the command, such as `why` or `lxc cluster list`. A trailing `$` means
    * that nothing may follow. A pair also implies arguments:
    * `['plan', 'recover --dry-run']`. A synonym runs the command only if it is read-only. Otherwise the reply is the line
-   * to type.
+   * to type. A phrase that is listed twice has the first meaning that accepts the line's arguments.
    */
   readonly synonyms?: readonly (string | readonly [phrase: string, replacement: string])[];
   /** Values of the first argument that need no command name before them in an incident's thread. */

@@ -8,7 +8,7 @@ import { isCompleteId } from './match-name.ts';
 import { findClustersOf, findName, isMemberParam, isName } from './member-arguments.ts';
 import { parseOptionToken } from './option-token.ts';
 import type { Vocabulary } from './parse-value.ts';
-import { findSynonym, normalizeWord } from './synonyms.ts';
+import { matchSynonym, normalizeWord } from './synonyms.ts';
 
 /** A line split into words that keep their quotes. */
 type Words = readonly string[];
@@ -75,14 +75,15 @@ function listWithoutCourtesies(typed: Words): readonly Words[] {
 }
 
 /** Splits a line after the synonym or command name that it starts with. A synonym of several words takes precedence. */
-function splitCommand(
+function listSplits(
   words: Words,
   commands: readonly Command[],
-): { readonly head: Words; readonly rest: Words } | null {
-  const synonym = findSynonym(words, commands);
-  if (synonym !== null) return { head: synonym.replacement.split(' '), rest: words.slice(synonym.length) };
+): readonly { readonly head: Words; readonly rest: Words }[] {
+  const meanings = matchSynonym(words, commands);
+  if (meanings.length > 0)
+    return meanings.map(({ replacement, length }) => ({ head: replacement.split(' '), rest: words.slice(length) }));
   const command = findCommand(commands, normalizeWord(words[0] ?? ''));
-  return command === undefined ? null : { head: [command.name], rest: words.slice(1) };
+  return command === undefined ? [] : [{ head: [command.name], rest: words.slice(1) }];
 }
 
 /** Joins a command and its arguments, keeping the options that a synonym implies at the end. */
@@ -92,15 +93,14 @@ function joinCommand(head: Words, rest: Words): Words {
 }
 
 function readAsCommand(words: Words, commands: readonly Command[]): readonly Words[] {
-  const split = splitCommand(words, commands);
-  return split === null ? [] : [joinCommand(split.head, split.rest)];
+  return listSplits(words, commands).map(({ head, rest }) => joinCommand(head, rest));
 }
 
 /** Reads `help why`, `help incident note` and `recover help`. */
 function readAsHelp(words: Words, commands: readonly Command[]): readonly Words[] {
   const isHelp = (word = ''): boolean => normalizeWord(word) === 'help';
   const about = isHelp(words[0]) ? words.slice(1) : words.length === 2 && isHelp(words[1]) ? words : [];
-  const [name] = splitCommand(about, commands)?.head ?? [];
+  const [name] = listSplits(about, commands)[0]?.head ?? [];
   return name === undefined ? [] : [['help', name]];
 }
 
@@ -114,6 +114,6 @@ function readAsSubjectFirst(words: Words, commands: readonly Command[], vocabula
   if (isCompleteId('incident', id)) return [['incident', id]];
   if (other === 0) return [];
   if (parseOptionToken(names[other] ?? '') !== null) return [['status', ...names]];
-  const split = splitCommand(names.slice(other), commands);
-  return split === null ? [] : [joinCommand(split.head, [...names.slice(0, other), ...split.rest])];
+  const subjects = names.slice(0, other);
+  return listSplits(names.slice(other), commands).map(({ head, rest }) => joinCommand(head, [...subjects, ...rest]));
 }

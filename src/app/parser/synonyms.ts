@@ -33,15 +33,15 @@ function listSynonyms(command: NamedCommand): readonly Synonym[] {
   return synonyms;
 }
 
-/** Returns the longest synonym at the start of `line`, or null. Case and punctuation are ignored. */
-export function findSynonym(line: readonly string[], commands: readonly NamedCommand[]): SynonymMatch | null {
+/** Returns the meanings of the longest synonym at the start of `line`, as they are listed. Case and punctuation are ignored. */
+export function matchSynonym(line: readonly string[], commands: readonly NamedCommand[]): readonly SynonymMatch[] {
   const typed = line.slice(0, MAX_PHRASE_WORDS).map(normalizeWord);
   const matches = commands
     .flatMap(listSynonyms)
     .filter(({ words, isWholeLine }) => !isWholeLine || line.length <= words.length)
     .filter(({ words }) => words.every((word, at) => word === typed[at]))
     .map(({ words, replacement }) => ({ replacement, length: words.length }));
-  return matches.toSorted((a, b) => b.length - a.length)[0] ?? null;
+  return matches.filter((match) => matches.every(({ length }) => length <= match.length));
 }
 
 export function normalizeWord(word: string): string {

@@ -32,11 +32,8 @@ export function listTopicLines(
   if (unknown.length > 0 && (!isQuestion || findCommand(commands, first) !== undefined)) return [];
   // A single unknown word is probably a mistyped name, which the command then reports.
   const subjects = names.length === 0 && unknown.length === 1 ? unknown : names;
-  const lines = TOPICS.filter(({ keywords }) => keywords.every((set) => words.some((word) => set.has(word)))).map(
-    ({ line }) => line,
-  );
   const isAboutNames = names.length > 0 && words.every((word) => STOP_WORDS.has(word) || !/\w/.test(word));
-  return [...lines, ...(isAboutNames ? ['status'] : [])].flatMap((line) => {
+  return [...matchTopics(words), ...(isAboutNames ? ['status'] : [])].flatMap((line) => {
     const params = findCommand(commands, line.split(' ')[0] ?? '')?.params;
     if (params === undefined || (params['to']?.required === true && version === undefined)) return [];
     const options = [
@@ -45,6 +42,12 @@ export function listTopicLines(
     ];
     return [[line, ...subjects, ...options].join(' ')];
   });
+}
+
+/** Returns the commands, without arguments, whose keywords are among the normalized words. */
+export function matchTopics(words: readonly string[]): readonly string[] {
+  const matches = TOPICS.filter(({ keywords }) => keywords.every((set) => words.some((word) => set.has(word))));
+  return matches.map(({ line }) => line);
 }
 
 function isKnownWord(word: string): boolean {
