@@ -83,6 +83,17 @@ describeEachPackaging(({ members, databaseDir }) => {
       expect(root.read('patches')).toBe('0\n300\n');
     });
 
+    test.each([
+      ['an error of the client', 'echo "Error: cannot notify m2" >&2; exit 1', 'failed'],
+      ["curl's own message", 'echo "curl: (52) Empty reply from server" >&2; exit 52', undefined],
+    ])('takes only an answer of LXD for a response: %s', (_, script, status) => {
+      const root = withThreshold('300');
+      root.standIn('sleep', '#!/bin/sh\n');
+      root.standIn('curl-api', api.curl);
+      root.standIn('curl', `#!/bin/sh\ncase $* in *PATCH*) ${script} ;; esac\nexec curl-api "$@"\n`);
+      expect(runStep(root, DISABLE_HEALING)).toMatchObject(status === undefined ? { kind: 'unknown' } : { status });
+    });
+
     test('treats a missing row as 0', () => {
       expect(runPostconditionCheck(withThreshold('0'), DISABLE_HEALING)).toBe('done');
       expect(runStep(withThreshold('0'), RESTORE_HEALING)).toMatchObject({ status: 'done' });

@@ -4,6 +4,7 @@
 #   pools=NAME,...   the pools, which are measured at the same time
 #
 # The part `volumes` has the tools' lines, each after `POOL TOOL`. The line `POOL done` says that none is missing.
+. lib/api.sh
 . probe/frame.sh
 . probe/pools.sh
 . probe/workload.sh
@@ -40,7 +41,7 @@ run_measure_volumes() {
 print_own_pools() {
   read_server_name || return 1
   own_pools_sql="SELECT driver || ' ' || pool || ' ' || device FROM ($MEMBER_POOLS_SQL) WHERE HEX(member) = '$server_name_hex'"
-  request_lxd /internal/sql "{\"database\":\"global\",\"query\":\"$own_pools_sql\"}" | select_json 'metadata/Results/0/rows/*/0'
+  request_sql "$own_pools_sql" | select_json 'metadata/Results/0/rows/*/0'
 }
 
 print_volume_sizes() {

@@ -4,6 +4,7 @@
 # cluster_healing API extension has no in-memory copy, so only the row matters there.
 #
 # The functions change the setting from $threshold_from to $threshold_to, which must be validated numbers.
+. lib/api.sh
 . lib/daemon.sh
 . lib/server-info.sh
 . lib/sql.sh
@@ -57,7 +58,7 @@ read_healing_threshold() {
   [ "$rows_with_from" = 1 ] && threshold_row=from
   [ "$rows_with_to" = 1 ] && threshold_row=to
 
-  server_config=$(print_server_config) || return 1
+  server_config=$(request_lxd 7 GET /1.0) || return 1
   select_json_in "$server_config" metadata/config >/dev/null || return 1
   cached_threshold=$(select_json_in "$server_config" "metadata/config/$HEALING_KEY") || cached_threshold=0
   if has_api_extension "$server_config" cluster_healing; then
@@ -72,24 +73,11 @@ classify_threshold() {
   case $1 in "$threshold_from") echo from ;; "$threshold_to") echo to ;; *) echo other ;; esac
 }
 
-# Prints the local daemon's configuration and API extensions as JSON.
-print_server_config() {
-  if command -v curl >/dev/null; then
-    timeout -k 1 8 curl -q -sS -m 7 --unix-socket "$LXD_SOCKET" http://lxd/1.0 </dev/null
-  else
-    timeout -k 1 8 "$CLIENT" query --raw local:/1.0 </dev/null
-  fi
-}
-
 # Sends the PATCH request, then prints LXD's response and stores it in $patch_response. Fails if there is no response.
+# The client reports an error of LXD with the exit code 1, which curl does not use here.
 patch_healing_threshold() {
-  patch_body="{\"config\":{\"$HEALING_KEY\":\"$threshold_to\"}}"
-  if command -v curl >/dev/null; then
-    patch_response=$(timeout -k 1 18 curl -q -sS -m 17 --unix-socket "$LXD_SOCKET" -X PATCH -d "$patch_body" \
-      http://lxd/1.0 </dev/null)
-  else
-    patch_response=$(timeout -k 1 18 "$CLIENT" query --raw -X PATCH -d "$patch_body" local:/1.0 </dev/null 2>&1)
-  fi
+  patch_response=$(request_lxd 17 PATCH /1.0 "{\"config\":{\"$HEALING_KEY\":\"$threshold_to\"}}" 2>&1)
+  patch_status=$?
   printf '%s\n' "$patch_response"
-  [ -n "$patch_response" ]
+  [ "$patch_status" -le 1 ]
 }

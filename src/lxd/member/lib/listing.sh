@@ -6,6 +6,7 @@
 #   error        present instead of a result if the request failed, with the error
 #
 # A response of LXD's API stays in the command's private temporary directory. Only selected fields are sent.
+. lib/api.sh
 . lib/daemon.sh
 . lib/json.sh
 . probe/frame.sh
@@ -36,11 +37,7 @@ require_online() {
 # `error`.
 fetch_selection() {
   {
-    if command -v curl >/dev/null; then
-      timeout -k 1 $((API_TIMEOUT_S + 2)) curl -q -sS -m "$API_TIMEOUT_S" --unix-socket "$LXD_SOCKET" "http://lxd$1"
-    else
-      timeout -k 1 "$API_TIMEOUT_S" "$CLIENT" query --raw "local:$1"
-    fi 2>"$parts_dir/error" </dev/null
+    request_lxd "$API_TIMEOUT_S" GET "$1" 2>"$parts_dir/error"
     echo $? >"$parts_dir/request-status"
   } | head -c "$MAX_RESPONSE_BYTES" >"$parts_dir/response"
   shift

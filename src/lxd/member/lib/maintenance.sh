@@ -1,6 +1,7 @@
 # What the steps of an evacuation, a restore and a reboot share: requests to the local LXD, this member's row in the
 # nodes table, and the instances that belong to it. The steps act only on the member on which they run, so none of them
 # takes a member's name for a change.
+. lib/api.sh
 . lib/daemon.sh
 . lib/polled-step.sh
 . lib/server-info.sh
@@ -15,12 +16,7 @@ CASE p.name WHEN 'default' THEN '' ELSE p.name || '/' END || instances.name"
 # call_lxd_api SECONDS METHOD PATH [BODY]: sets $lxd_response to LXD's JSON. Returns 1 and sets $lxd_error if the
 # request or the operation that it describes has failed, and 2 after the time limit.
 call_lxd_api() {
-  if command -v curl >/dev/null; then
-    lxd_response=$(timeout -k 1 $(($1 + 2)) curl -q -sS -m "$1" --unix-socket "$LXD_SOCKET" -X "$2" ${4:+-d "$4"} \
-      "http://lxd$3" 2>&1)
-  else
-    lxd_response=$(timeout -k 1 "$1" "$CLIENT" query --raw -X "$2" ${4:+-d "$4"} "local:$3" 2>&1)
-  fi
+  lxd_response=$(request_lxd "$@" 2>&1)
   request_status=$? lxd_error=
   case $request_status in
     0) ;;

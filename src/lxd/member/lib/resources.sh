@@ -1,4 +1,5 @@
 # Finds the storage pools and networks that LXD could not bring up on this member.
+. lib/api.sh
 . lib/json.sh
 
 # Validates a URL-encoded member name: up to 255 characters of up to four bytes each.
@@ -7,15 +8,8 @@ is_encoded_member_name() {
   [ "${#value}" -le 3060 ]
 }
 
-# fetch_api_resource PATH: sets $answer to the response of the local LXD, and fails on an error. Connecting to the
-# socket starts a stopped LXD, so check the unit first.
-fetch_api_resource() {
-  if command -v curl >/dev/null; then
-    answer=$(timeout -k 1 12 curl -q -sS -f -m 10 --unix-socket "$LXD_SOCKET" "http://lxd$1" 2>&1)
-  else
-    answer=$(timeout -k 1 12 "$CLIENT" query --raw "local:$1" 2>&1)
-  fi
-}
+# fetch_api_resource PATH: sets $answer to the response of the local LXD, or fails and sets it to the error.
+fetch_api_resource() { answer=$(request_lxd -f 10 GET "$1" 2>&1); }
 
 # find_unavailable_resources MEMBER: sets $unavailable to `,pool:NAME,network:NAME,`. Only a request with a target
 # returns the member's own status. A resource whose status cannot be read counts as unavailable, unless it was deleted.

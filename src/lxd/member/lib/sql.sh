@@ -1,12 +1,12 @@
 # Queries against LXD's global database through the local daemon, which must be online. Callers build the SQL from
 # constants and validated numbers only. It must need no escaping in JSON.
+. lib/api.sh
 . lib/json.sh
 
-# send_sql QUERY: prints LXD's response.
+# send_sql QUERY: prints LXD's response. Without curl, that is the table of the daemon's own `sql` command.
 send_sql() {
   if command -v curl >/dev/null; then
-    timeout -k 1 12 curl -q -sS -f -m 10 --unix-socket "$LXD_SOCKET" \
-      -d "{\"database\":\"global\",\"query\":\"$1\"}" http://lxd/internal/sql </dev/null
+    request_sql "$1"
   else
     run_admin 12 sql global "$1" </dev/null
   fi

@@ -1,5 +1,6 @@
 # This member's running operations and instances, from the local daemon. Operation metadata and instance configuration
 # hold secrets, such as join tokens and cloud-init data, so only the fields that are named here leave the member.
+. lib/api.sh
 . lib/daemon.sh
 . lib/server-info.sh
 . probe/frame.sh
@@ -16,30 +17,18 @@ collect_workload() {
   add_part server 0
   collect_activity &
   if has_api_extension "$server_info" cluster_links; then
-    { request_lxd /1.0/cluster/links 2>/dev/null | select_json 'metadata/*' >"$parts_dir/links"; add_part links $?; } &
+    { request_lxd -f 10 GET /1.0/cluster/links 2>/dev/null | select_json 'metadata/*' >"$parts_dir/links"; add_part links $?; } &
   fi
-  request_lxd /internal/sql "{\"database\":\"global\",\"query\":\"$(print_workload_sql)\"}" \
-    >"$parts_dir/workload" 2>"$parts_dir/workload.err"
+  request_sql "$(print_workload_sql)" >"$parts_dir/workload" 2>"$parts_dir/workload.err"
   add_part workload $?
   wait
-}
-
-# request_lxd PATH [POST_BODY]: prints the complete response. It names `local:` because root's default remote may be
-# another server.
-request_lxd() {
-  if command -v curl >/dev/null; then
-    timeout -k 1 12 curl -q -sS -f -m $((10 + extra_s)) --unix-socket "$LXD_SOCKET" ${2:+-d "$2"} \
-      "http://lxd$1" </dev/null
-  else
-    timeout -k 1 12 "$CLIENT" query --raw ${2:+-X POST -d "$2"} "local:$1" </dev/null
-  fi
 }
 
 # Sets $server_info, $server_name, and $server_name_hex, which is safe inside SQL and JSON. A request would start a
 # stopped LXD and hang on a waiting one, so readiness comes first.
 read_server_name() {
   (confirm_readiness) >&2 || return 1
-  server_info=$(request_lxd /1.0) || return 1
+  server_info=$(request_lxd -f 10 GET /1.0) || return 1
   read_name_from "$server_info" || { echo 'the daemon reports no usable member name' >&2; return 1; }
 }
 
@@ -82,7 +71,7 @@ print_operation_lists() {
     print_operation_list all-projects=true
     return
   fi
-  request_lxd /1.0/projects | select_json 'metadata/*' >"$parts_dir/projects" || return 1
+  request_lxd -f 10 GET /1.0/projects | select_json 'metadata/*' >"$parts_dir/projects" || return 1
   while read -r project_url; do
     print_operation_list "project=${project_url##*/}" || return 1
   done <"$parts_dir/projects"
@@ -90,7 +79,7 @@ print_operation_lists() {
 
 # print_operation_list QUERY_PARAMETER: LXD groups the operations by their status.
 print_operation_list() {
-  request_lxd "/1.0/operations?recursion=1&$1" |
+  request_lxd -f 10 GET "/1.0/operations?recursion=1&$1" |
     select_json 'metadata/*/*' id class description created_at status_code location \
       resources/instances metadata/entity_url
 }
