@@ -144,8 +144,9 @@ describe('an operation in progress', () => {
   }
 
   test('is a warning after two hours of probes, and a restart is offered', () => {
-    expect(replay(120, MINUTE_MS, () => MOVE).findings).toMatchObject([{ kind: 'in-step' }]);
-    expect(replay(122, MINUTE_MS, () => MOVE)).toMatchObject({
+    const moving = withRecord(MOVE, { operationIds: ['a'] });
+    expect(replay(120, MINUTE_MS, () => moving).findings).toMatchObject([{ kind: 'in-step' }]);
+    expect(replay(122, MINUTE_MS, () => moving)).toMatchObject({
       findings: [{ kind: 'operation-stuck', severity: 'warning', members: ['m2'] }],
       remediation: [{ lockstep: { role: 'performs', request: { name: 'restart', members: ['m2'] } } }],
     });
@@ -161,7 +162,10 @@ describe('an operation in progress', () => {
   test('is no warning if it may be another one each time', () => {
     const busy = replay(4, HOUR_MS, (index) => withRecord(MOVE, { operationIds: [`id-${index}`] }));
     expect(busy.findings).toMatchObject([{ kind: 'in-step' }]);
-    expect(replay(2, 48 * HOUR_MS, () => MOVE).findings).toMatchObject([{ kind: 'in-step' }]);
+  });
+
+  test('has no age if an older member program reports no ID', () => {
+    expect(replay(122, MINUTE_MS, () => MOVE).findings).toMatchObject([{ kind: 'in-step' }]);
   });
 });
 

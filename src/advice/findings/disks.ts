@@ -60,7 +60,6 @@ export const DISKS_ADVICE: AdviceTable<keyof DisksParams> = {
     describe: ({ members, says }, pkg) => {
       const where = `on ${listTruncated(members)}`;
       if (says.isFull) return formatFull(where, says);
-      if (says.isSum === true) return formatSum(where, says, pkg);
       return says.thin?.metadata === undefined
         ? formatLow(where, says, pkg)
         : formatLowMetadata(where, says, says.thin.metadata);
@@ -94,16 +93,6 @@ function formatLoopFiles({ loopPools = [] }: LowSpace): string | null {
   if (loopPools.length === 0) return null;
   const subject = inflect(loopPools.length, 'is a loop file that grows', 'are loop files that grow');
   return `Storage ${formatPools(loopPools)} ${subject} on this disk, so the free space inside does not help.`;
-}
-
-function formatSum(where: string, says: LowSpace, { product }: Packaging): FindingText {
-  const percent = Math.floor(100 - (100 * says.freeBytes) / says.totalBytes);
-  return {
-    name: `Storage ${formatPools(says.pools)} may be running out of space ${where}`,
-    cause:
-      `${product} reports ${percent === 100 ? 'at least ' : ''}${percent}% in use, but this version adds the used share of the thin pool's metadata to that of its data. ` +
-      `The pool can still have a quarter or more free. A current lockstep-member reads the two separately.`,
-  };
 }
 
 function formatLow(where: string, says: LowSpace, pkg: Packaging): FindingText {
@@ -153,13 +142,6 @@ function draftSpaceRepair(finding: Subject<'space-low'>, context: PlannerContext
     };
   }
   if (says.pools.length === 0) return { ...draftFreeSpace(context, members), action: 'investigate' };
-  if (says.isSum === true)
-    return draftManual(
-      'investigate',
-      members,
-      `Read the use of ${pools}'s data and metadata on ${names} with lvs`,
-      'lvm',
-    );
   if (says.thin !== undefined) return draftThinExtension(finding, says.thin);
   const text = `Delete snapshots, images or data that you no longer need on ${names}, or enlarge storage pool ${pools}`;
   const quota =

@@ -80,10 +80,10 @@ export const EVACUATION_ADVICE: AdviceTable<keyof EvacuationParams> = {
   },
   'operation-stuck': {
     describe: ({ members, says: { id, ageMs } }, pkg) => ({
-      name: `${id === null ? 'A move' : 'An operation'} on ${listTruncated(members)} may be stuck`,
+      name: `An operation on ${listTruncated(members)} may be stuck`,
       details: `it has been running for at least ${formatDuration(ageMs)}`,
       cause:
-        `${id === null ? 'Every probe since then has shown a move there' : `Operation ${id} moves, creates, deletes, starts or stops an instance`}. ` +
+        `Operation ${id} moves, creates, deletes, starts or stops an instance. ` +
         `It is probably stuck, unless it copies a very large volume. ${pkg.product} has no timeout for it, and it blocks evacuations and reboots of that member.`,
     }),
     steps: ({ members }, context) => {

@@ -236,7 +236,7 @@ function formatSilentPool(member: string, says: SilentPool, { product }: Packagi
     name: `Storage pool ${formatReported(pool)} gives no answer on ${member}`,
     cause: joinSentences(
       said === null
-        ? 'The pool could not be measured in time, which happens when its disk hangs or the host is very busy.'
+        ? 'The pool could not be measured, which happens when its disk hangs, the host is very busy or a storage tool fails.'
         : `${product} could not measure the pool: ${quoteOutput(said)}.`,
       instanceCount === 0 ? null : `It is unknown whether ${formatPoolUsers(says)} can write.`,
       'Lockstep moves no instance to it until it answers.',

@@ -169,14 +169,7 @@ const STORED = z.object({
       })
       .optional(),
     links: z.object({ broken: z.number(), repairedAt: z.number().optional() }).optional(),
-    operations: lenientArray(
-      z.object({
-        member: z.string(),
-        id: z.string().nullable(),
-        since: z.number(),
-        isOverdue: z.literal(true).optional(),
-      }),
-    ).optional(),
+    operations: lenientArray(z.object({ member: z.string(), id: z.string(), since: z.number() })).optional(),
     allClear: z.string().nullable(),
     ended: lenientRecord(z.number()),
     unlisted: z.array(z.string()),

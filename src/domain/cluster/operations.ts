@@ -10,14 +10,14 @@ export const MAX_OPERATION_MS = 2 * HOUR_MS;
 type OperationId = Pick<KnownOperation, 'member' | 'id'>;
 
 /**
- * Returns the member's own operations, or null if it has not reported them. Those of a daemon that has died stay in the
- * database, so no other member's reading counts.
+ * Returns the member's own operations, or null if it has not reported them with their IDs. Those of a daemon that has
+ * died stay in the database, so no other member's reading counts.
  */
 export function findOwnOperations(node: PlacedMember): readonly OperationId[] | null {
   const { member, facts } = node;
   const own = isOnline(node) ? facts?.records?.find((one) => one.member === member) : undefined;
   if (own === undefined) return null;
-  return own.operationIds?.map((id) => ({ member, id })) ?? (own.isMoving ? [{ member, id: null }] : []);
+  return own.operationIds?.map((id) => ({ member, id })) ?? (own.isMoving ? null : []);
 }
 
 export function isSameOperation(a: OperationId, b: OperationId): boolean {

@@ -71,12 +71,9 @@ export type OptionalSource = (typeof OPTIONAL_SOURCES)[number];
 /** An operation on instances that is in progress. The database does not have its age. */
 export interface KnownOperation {
   readonly member: string;
-  /** Null for a move that an older member program has reported. */
-  readonly id: string | null;
+  readonly id: string;
   /** When a probe first showed it. */
   readonly since: number;
-  /** Set on a move without an ID that an unbroken series of probes has shown for `MAX_OPERATION_MS`. */
-  readonly isOverdue?: true | undefined;
 }
 
 export interface KnownLinks {

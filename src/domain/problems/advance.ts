@@ -73,7 +73,7 @@ export function advanceRecord(before: ProblemRecord, probe: RecordedProbe, now: 
     sources: listAnsweredSources(context, before.sources),
     ...advancePower(context, copies, before),
     links: advanceLinks(context, before.links),
-    operations: advanceOperations(context, before, probe.maxGapMs),
+    operations: advanceOperations(context, before),
     allClear: allClear === undefined ? null : probe.describe(allClear).title,
     ended: Object.fromEntries([
       ...Object.entries(before.ended).filter(([, at]) => endedAt - at < DAY_MS),

@@ -3,6 +3,8 @@ import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { loadRecord } from '../../../src/app/problems/stored-record.ts';
 import { findMute, findWatchSetting } from '../../../src/app/watch/watch-settings.ts';
+import { SNAP_LXD } from '../../../src/domain/observation/packaging.ts';
+import { formatRefusalReason } from '../../../src/messages/refusals/index.ts';
 import { aPastEntry, migrateMeta, openMigratedMeta } from '../../support/sqlite/format-12.ts';
 import { PROD } from '../../support/contract/store-fixtures.ts';
 
@@ -42,6 +44,34 @@ test('a probe of 0.5.0 is taken to have started when it ended', async () => {
   const stored = readStored('0.5.0');
   const { members } = await loadRecord(openMigratedMeta(stored), PROD);
   expect(members?.startedAt).toBe(stored['problems:prod'].members.at);
+});
+
+test('a record loses only its operations without an ID', async () => {
+  const stored = readStored('0.7.0');
+  const { record } = stored['problems:prod'];
+  const known = { member: 'm1', id: 'a', since: 1 };
+  record.operations = [known, { member: 'm2', id: null, since: 1, isOverdue: true }];
+  const loaded = await loadRecord(openMigratedMeta(stored), PROD);
+  expect(loaded.record.operations).toEqual([known]);
+  expect(loaded.record.problems).toHaveLength(record.problems.length);
+});
+
+const SUM = {
+  pools: ['local'],
+  freeBytes: 2 ** 30,
+  totalBytes: 2 ** 34,
+  isFull: false,
+  instances: [],
+  instanceCount: 0,
+  isSum: true,
+};
+
+test.for([
+  ['operation-stuck', { id: null, ageMs: 7_200_000 }, /^An operation on m2 may be stuck: .* 2 h/],
+  ['space-low', SUM, /^Space is running out on m2 for storage pool local: 1.* of 16/],
+])('a stored refusal with the %s of an older member program is worded', ([kind, says, expected]) => {
+  const finding = { kind, members: ['m2'], says };
+  expect(formatRefusalReason({ of: 'finding', finding, as: 'sentence' }, SNAP_LXD)).toMatch(expected);
 });
 
 test('the key of a finding of 0.1.0 gives a problem for each member that was probed, unless its kind is unknown', async () => {

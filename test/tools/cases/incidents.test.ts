@@ -122,9 +122,9 @@ const ANSWERS: Readonly<Record<string, Answer>> = {
     next: /logs prod m2/,
   },
   '18150-thin-pool-with-280-gib-free': {
-    findings: ['warning space-low m2'],
-    says: [/adds the used share of the thin pool's metadata/, /^(?!.*cannot write)/],
-    next: /with lvs/,
+    findings: ['warning source-unreadable m2'],
+    says: [/could not be measured/, /^(?!.*(?:cannot write|is full))/],
+    next: /check that an instance in the pool can write/,
   },
   '4689-zpool-is-suspended': {
     findings: ['warning source-unreadable m2'],

@@ -100,7 +100,6 @@ function reportLowSpace({ member, facts }: ReachableMember, fileSystem: FileSyst
     ...listPoolUsers([...pools, ...loopPools]),
     ...(thin !== null && { thin }),
     ...(dataset !== undefined && { dataset: toSingleLine(dataset) }),
-    ...(fileSystem.isSum === true && { isSum: true }),
   };
   return createFinding(
     { kind: 'space-low', members: [member], says },

@@ -101,7 +101,6 @@ function checkOperations({ observation }: DiagnosisContext, node: ReachableMembe
   const current = findOwnOperations(node) ?? [];
   const overdue = (observation.known?.operations ?? [])
     .filter((known) => current.some((operation) => isSameOperation(operation, known)))
-    .filter(({ id, isOverdue }) => id !== null || isOverdue === true)
     .map(({ id, since }) => ({ id, ageMs: observation.endedAt - since }))
     .filter(({ ageMs }) => ageMs >= MAX_OPERATION_MS);
   return overdue.map((says) =>

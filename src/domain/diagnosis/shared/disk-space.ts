@@ -1,10 +1,8 @@
 /** Lists a member's file systems with the pools that they hold, and decides which are low on space or full. */
-import { getDaemonRules } from '../../observation/daemon-rules.ts';
 import type { DiskFacts, MemberFacts } from '../../observation/observation.ts';
-import { getPackaging } from '../../observation/packaging.ts';
 import type { FreeSpace, LocalPool } from '../../observation/storage-facts.ts';
 import type { ReachableMember } from '../diagnosis-context.ts';
-import { getZpool } from './pool-state.ts';
+import { findPoolSpace, getZpool, LOW_SHARE } from './pool-state.ts';
 
 /** Required free space as a multiple of the database size: room for the backup, the database and one more copy. */
 export const DISK_FACTOR = 3;
@@ -21,7 +19,6 @@ export function isDiskFull({ facts: { disk } }: ReachableMember): boolean {
   return disk !== null && (disk.freeBytes < DISK_CRITICAL_BYTES || lacksInodes(disk));
 }
 
-const LOW_SHARE = 0.1;
 const MIB = 1024 ** 2;
 /** A write can fail before the last byte is used, and LVM reports only hundredths of a percent. */
 const FULL = { share: 0.001, minBytes: 8 * MIB, maxBytes: 1024 * MIB };
@@ -38,8 +35,6 @@ export interface FileSystem {
   readonly pools: readonly LocalPool[];
   /** The pools whose loop files are on it. A loop file is sparse, so it needs the disk's space for every new block. */
   readonly loopPools: readonly LocalPool[];
-  /** See `LowSpace.isSum`. */
-  readonly isSum?: true;
 }
 
 export function listFileSystems(facts: MemberFacts): readonly FileSystem[] {
@@ -65,21 +60,16 @@ export function listFileSystems(facts: MemberFacts): readonly FileSystem[] {
 
 /** Without a thin pool, LVM reserves the whole of each volume, so a full volume group harms no instance. */
 function listReadings(pool: LocalPool, facts: MemberFacts): readonly FileSystem[] {
-  const { name, space, loopDisk, thinPool } = pool;
+  const { name, loopDisk, thinPool } = pool;
+  const space = findPoolSpace(pool, facts);
   const readings: FileSystem[] = [];
-  if (space !== null && thinPool !== null)
-    readings.push({ subject: name, space, pools: [pool], loopPools: [], ...(isSum(pool, facts) && { isSum: true }) });
+  if (space !== null && thinPool !== null) readings.push({ subject: name, space, pools: [pool], loopPools: [] });
   if (loopDisk != null) readings.push({ subject: toLoopSubject(name), space: loopDisk, pools: [], loopPools: [pool] });
   return readings;
 }
 
 export function toLoopSubject(pool: string): string {
   return `${pool}.img`;
-}
-
-function isSum({ driver, thin }: LocalPool, facts: MemberFacts): boolean {
-  if (driver !== 'lvm' || thin !== undefined) return false;
-  return !getDaemonRules(getPackaging(facts), facts.api?.version ?? null, null).has('reportsThinDataAlone');
 }
 
 /** A directory with a quota has the ID of its file system, but a size of its own. */
@@ -117,9 +107,9 @@ export function isLow(fileSystem: FileSystem): boolean {
   return hasLittleSpace(fileSystem.space) || findLowMetadata(fileSystem) !== null;
 }
 
-/** Whether writes of instances fail there. The daemon's sum reaches the total while a quarter of the pool is free. */
-export function isFull({ space, pools, loopPools, isSum: isOverstated }: FileSystem): boolean {
-  if (isOverstated === true || pools.length + loopPools.length === 0) return false;
+/** Whether writes of instances fail there. */
+export function isFull({ space, pools, loopPools }: FileSystem): boolean {
+  if (pools.length + loopPools.length === 0) return false;
   const limit = Math.min(Math.max(space.totalBytes * FULL.share, FULL.minBytes), FULL.maxBytes);
   return space.freeBytes < limit || lacksInodes(space);
 }

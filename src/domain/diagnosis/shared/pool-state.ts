@@ -7,8 +7,10 @@
 import { toSingleLine } from '../../common/truncate.ts';
 import type { PoolFailure, StorageParams } from '../../finding/kinds/storage.ts';
 import type { PoolUsers, ThinPoolName } from '../../finding/shared-params.ts';
+import { getDaemonRules } from '../../observation/daemon-rules.ts';
 import type { MemberFacts } from '../../observation/observation.ts';
-import type { LocalPool } from '../../observation/storage-facts.ts';
+import { getPackaging } from '../../observation/packaging.ts';
+import type { FreeSpace, LocalPool } from '../../observation/storage-facts.ts';
 import { findPoolError } from './pool-errors.ts';
 
 export type PoolState =
@@ -22,7 +24,21 @@ const FAILED_ZPOOL_STATES: ReadonlySet<string> = new Set(['SUSPENDED', 'FAULTED'
 export function assessPool(pool: LocalPool, facts: MemberFacts): PoolState {
   const failure = findFailure(pool, facts);
   if (failure !== null) return { kind: 'failed', failure };
-  return pool.space !== null || isInactive(pool) || pool.isSkipped === true ? { kind: 'working' } : { kind: 'unknown' };
+  const isWorking = findPoolSpace(pool, facts) !== null || isInactive(pool) || pool.isSkipped === true;
+  return { kind: isWorking ? 'working' : 'unknown' };
+}
+
+/** Space is low if less than this share is free. */
+export const LOW_SHARE = 0.1;
+
+/**
+ * Without the kernel's status, a thin pool has the daemon's figure. Older daemons add the metadata's use to it, so it
+ * can show that there is room, but not that there is none.
+ */
+export function findPoolSpace({ driver, space, thin, thinPool }: LocalPool, facts: MemberFacts): FreeSpace | null {
+  if (space === null || driver !== 'lvm' || thinPool === null || thin !== undefined) return space;
+  const isExact = getDaemonRules(getPackaging(facts), facts.api?.version ?? null, null).has('reportsThinDataAlone');
+  return isExact || space.freeBytes >= space.totalBytes * LOW_SHARE ? space : null;
 }
 
 /** A failure of the whole pool comes before that of its volumes, which cannot be repaired until the pool is. */

@@ -40,8 +40,6 @@ export interface LowSpace extends PoolUsers {
   readonly thin?: LowThinPool;
   /** The ZFS dataset of the first pool. */
   readonly dataset?: string;
-  /** The figure is the daemon's sum of a thin pool's data and metadata. */
-  readonly isSum?: true;
 }
 
 export const DISKS_KINDS: KindTable<DisksParams> = {

@@ -19,8 +19,8 @@ export interface EvacuationParams {
   };
   /** `status` is the one that the daemon lists. Untrusted member output. */
   'evacuation-unfinished': { readonly of: 'evacuation' | 'restore' | 'unknown'; readonly status: string };
-  /** `ageMs` is the time since a probe first showed it. Without an `id`, it is a move. */
-  'operation-stuck': { readonly id: string | null; readonly ageMs: number };
+  /** `ageMs` is the time since a probe first showed it. */
+  'operation-stuck': { readonly id: string; readonly ageMs: number };
   'healing-on': { readonly thresholdS: number };
   'healing-stopped-networks': { readonly release: string; readonly healed: readonly MemberName[] };
 }

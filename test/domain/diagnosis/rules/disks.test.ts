@@ -1,6 +1,8 @@
 /** Which of a member's pools are short of space, from the lines that the member sends. */
 import { expect, test } from 'vitest';
 import { spaceRules } from '../../../../src/domain/diagnosis/rules/disks.ts';
+import { listFullPools } from '../../../../src/domain/diagnosis/shared/disk-space.ts';
+import { assessPool } from '../../../../src/domain/diagnosis/shared/pool-state.ts';
 import { parseLocalPools } from '../../../../src/lxd/parse/pools.ts';
 import { createPoolReadings } from '../../../../src/probe/pool-readings.ts';
 import { toPoolParts } from '../../../support/member/storage-recordings.ts';
@@ -66,7 +68,7 @@ test.for([
     40,
     ['warning m1/a: a', 'warning m1/b: b'],
   ],
-  ["the daemon's sum for a thin pool", { 'lvm/a': api(101, 100) }, 40, ['warning m1/a: a']],
+  ["the daemon's sum for a thin pool", { 'lvm/a': api(101, 100) }, 40, []],
   ['a volume group without a thin pool', { 'lvm/a - a': api(100, 100) }, 40, []],
   ['no inodes', { 'dir/a': stat(50, 100, 'a1', '0 1000') }, 40, ['critical m1/a: a']],
 ])('%s', ([, pools, databaseFreeGib, expected]) => {
@@ -82,15 +84,22 @@ test.for([
 });
 
 test.for([
-  ['snap-lxd', '6.8', 'warning'],
-  ['snap-lxd', '6.9', 'critical'],
-  ['deb-incus', '6.0.0', 'warning'],
-  ['deb-incus', '6.0.3', 'critical'],
-  ['deb-incus', '6.7', 'warning'],
-])('a thin pool that %s %s reports as full is a %s', ([packaging, version, severity]) => {
-  const facts = { packaging, disk: null, poolSpace: parse({ 'lvm/a': api(100, 100) }), api: { version } };
-  expect(spaceRules({ reached: [{ member: 'm1', facts }] })).toMatchObject([{ severity }]);
-});
+  ['snap-lxd', '6.8', 90, 'working', []],
+  ['snap-lxd', '6.8', 91, 'unknown', []],
+  ['snap-lxd', '6.8', 100, 'unknown', []],
+  ['snap-lxd', '6.9', 100, 'working', ['a']],
+  ['deb-incus', '6.0.0', 100, 'unknown', []],
+  ['deb-incus', '6.0.3', 100, 'working', ['a']],
+  ['deb-incus', '6.7', 100, 'unknown', []],
+])(
+  'a thin pool without a status, of which %s %s reports %d of 100 GiB as used, is %s',
+  ([packaging, version, used, kind, full]) => {
+    for (const pool of ['lvm/a', 'lvm/a - vg Thin']) {
+      const facts = { packaging, disk: null, poolSpace: parse({ [pool]: api(used, 100) }), api: { version } };
+      expect([assessPool(facts.poolSpace[0], facts).kind, listFullPools(facts)]).toEqual([kind, full]);
+    }
+  },
+);
 
 function createProbe() {
   const readings = createPoolReadings();
