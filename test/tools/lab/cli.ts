@@ -39,6 +39,7 @@ const HELP = `Run a real LXD cluster on this machine to try Lockstep. Requires r
   npm run lab down                   remove the lab
 
 Location: LOCKSTEP_LAB_DIR, LOCKSTEP_LAB_NET (such as 10.77.0), LOCKSTEP_LAB_TAG; two labs must differ in all three.
+Like an Ubuntu server: set LOCKSTEP_LAB_SYSTEM=ubuntu for "real".
 Custom builds: set LOCKSTEP_LAB_BUILDS=DIR for "up". Each DIR/REVISION holds the files lxd and version, and the libraries.
 `;
 

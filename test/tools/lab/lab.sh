@@ -15,11 +15,13 @@
 #   lab.sh rust [CMD...]      fetch uutils and sudo-rs, and run a command on the host with them instead of coreutils and sudo
 #   lab.sh mirror             start an apt mirror on the bridge, and print its URL
 #   lab.sh fetch PATH...      add Debian's files to that mirror, such as debian-security/pool/...
+#   lab.sh month              publish a month's updates for members like Ubuntu
 #   lab.sh sweep              remove data directories left by killed tests that no guard cleaned up
 # Environment: LOCKSTEP_LAB_DIR, LOCKSTEP_LAB_NET (first three octets of a /24), LOCKSTEP_LAB_TAG (part of network link names).
 # Two labs can run concurrently if all three differ. LOCKSTEP_LAB_OWNER: PID of a process that the lab must not outlive.
 # LOCKSTEP_LAB_PACKAGING, for real members: snap (default), signed (the snap from the lab's own store), Debian's packages incus (6.0),
 # incus-7, incus-next (the newest) or lxd, or zabbly, which imitates Zabbly's packages of Incus 6.0. Emulated and storage: incus or lxd.
+# LOCKSTEP_LAB_SYSTEM, for real members: debian (default), or ubuntu, which configures Debian's packages as on an Ubuntu server.
 # LOCKSTEP_LAB_STANDBYS: cluster.max_standby, set before the members join, because lowering it demotes no online member.
 # LOCKSTEP_LAB_BARE=yes, for real members: the daemons are left as installed, without a cluster or an instance.
 # For stand-in members only:
@@ -40,6 +42,10 @@ case $KIND:$PACKAGING in
   storage:incus | storage:lxd | grub:incus) ;;
   *) fail "LOCKSTEP_LAB_KIND=$KIND and LOCKSTEP_LAB_PACKAGING=$PACKAGING are no known combination: see the top of $0" ;;
 esac
+case $KIND:$SYSTEM in
+  *:debian | real:ubuntu) ;;
+  *) fail "LOCKSTEP_LAB_SYSTEM must be debian, or ubuntu for real members, not $SYSTEM for $KIND members" ;;
+esac
 # shellcheck source=/dev/null
 . "$HERE/$KIND/members.sh"
 
@@ -53,6 +59,7 @@ case "${1:-}" in
   rust) shift; rust "$@" ;;
   mirror) start_mirror ;;
   fetch) shift; fetch_missing_files "$@" ;;
+  month) [ "$SYSTEM" = ubuntu ] || fail "these updates need members like Ubuntu: set LOCKSTEP_LAB_SYSTEM=ubuntu for a new lab"; publish_month ;;
   sweep) sweep_data ;;
   on) shift; on "$@" ;;
   unplug) ip link set "$(port_of "$2")" down ;;
@@ -61,5 +68,5 @@ case "${1:-}" in
   disk) shift; in_hardware "$@" ;;
   power-off) power_off "$2" ;;
   power-on) power_on "$2" ;;
-  *) sed -n '2,20s/^# \{0,1\}//p' "$0"; exit 2 ;;
+  *) sed -n '2,21s/^# \{0,1\}//p' "$0"; exit 2 ;;
 esac

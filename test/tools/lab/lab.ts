@@ -17,6 +17,7 @@ import {
   getDefaultSlot,
   type LabPackaging,
   type LabSlot,
+  type LabSystem,
   type MemberKind,
   SlotTakenError,
   requireLabScript,
@@ -33,6 +34,8 @@ export interface LabOptions {
   readonly kind?: MemberKind;
   /** Defaults to LOCKSTEP_LAB_PACKAGING, or else to the snap. */
   readonly packaging?: LabPackaging;
+  /** For real members. Defaults to LOCKSTEP_LAB_SYSTEM, or else to Debian. */
+  readonly system?: LabSystem;
   /** Leaves the daemons of real members as installed, without a cluster or an instance. */
   readonly isBare?: boolean;
   /** Candidate slots, of which the first free one is used. Defaults to `candidateSlots()`. */
@@ -46,6 +49,7 @@ interface UpOptions {
   readonly owner?: number;
   readonly tools?: string;
   readonly packaging?: LabPackaging | undefined;
+  readonly system?: LabSystem | undefined;
   readonly isBare?: boolean | undefined;
   readonly showsProgress?: boolean;
 }
@@ -66,6 +70,7 @@ async function startInFreeSlot(options: LabOptions): Promise<Lab> {
       await lab.up({
         owner: process.pid,
         packaging: options.packaging,
+        system: options.system,
         isBare: options.isBare,
         ...(options.tools === undefined ? {} : { tools: options.tools }),
       });
@@ -101,9 +106,10 @@ export async function fetchRustTools(): Promise<string> {
 export const COLD_BUILD_MS = 1_800_000;
 
 /** Builds and caches the root file system of real members, or throws an error that says what this machine lacks. */
-export async function preparePackaging(packaging: LabPackaging): Promise<void> {
+export async function preparePackaging(packaging: LabPackaging, system: LabSystem = 'debian'): Promise<void> {
   const slot = buildSlot('lockstep-lab-none', 0);
-  await requireLabScript(slot, ['prepare'], { env: { LOCKSTEP_LAB_KIND: 'real', LOCKSTEP_LAB_PACKAGING: packaging } });
+  const env = { LOCKSTEP_LAB_KIND: 'real', LOCKSTEP_LAB_PACKAGING: packaging, LOCKSTEP_LAB_SYSTEM: system };
+  await requireLabScript(slot, ['prepare'], { env });
 }
 
 export function prepareRealMembers(): Promise<void> {
@@ -135,10 +141,11 @@ export class Lab extends Machines {
     this.clustersYaml = renderClustersYaml(this);
   }
 
-  async up({ owner, tools, packaging, isBare = false, showsProgress = false }: UpOptions = {}): Promise<void> {
+  async up({ owner, tools, packaging, system, isBare = false, showsProgress = false }: UpOptions = {}): Promise<void> {
     const env = {
       LOCKSTEP_LAB_KIND: this.kind,
       ...(packaging === undefined ? {} : { LOCKSTEP_LAB_PACKAGING: packaging }),
+      ...(system === undefined ? {} : { LOCKSTEP_LAB_SYSTEM: system }),
       ...(isBare && { LOCKSTEP_LAB_BARE: 'yes' }),
       ...(owner === undefined ? {} : { LOCKSTEP_LAB_OWNER: String(owner) }),
       ...(tools === undefined ? {} : { LOCKSTEP_LAB_TOOLS: tools }),

@@ -66,6 +66,10 @@ export class Machines {
     return this.kind !== 'real' || existsSync(join(this.place.dir, 'store.pid'));
   }
 
+  isLikeUbuntu(): boolean {
+    return existsSync(join(this.place.dir, 'mirror/ubuntu'));
+  }
+
   /** Runs a shell command on a member as root. A stand-in has all tools of this machine in its PATH. */
   sh(member: string, command: string): Promise<ShellResult> {
     return this.exec(member, ['sh', '-c', command]);

@@ -37,6 +37,9 @@ export type MemberKind = 'stand-in' | 'real' | 'emulated' | 'storage' | 'grub';
  */
 export type LabPackaging = 'snap' | 'signed' | 'incus' | 'incus-7' | 'incus-next' | 'lxd' | 'zabbly';
 
+/** With `ubuntu`, real members still have Debian's packages, but are configured as an Ubuntu server. */
+export type LabSystem = 'debian' | 'ubuntu';
+
 export interface ShellResult {
   readonly code: number;
   readonly stdout: string;

@@ -11,6 +11,7 @@ BOOT_SECONDS=60
 # A running lab keeps the kind of members that it was started with.
 KIND=$(cat "$LAB/kind" 2> /dev/null || echo "${LOCKSTEP_LAB_KIND:-stand-in}")
 PACKAGING=$(cat "$LAB/packaging" 2> /dev/null || echo "${LOCKSTEP_LAB_PACKAGING:-snap}")
+SYSTEM=$(cat "$LAB/system" 2> /dev/null || echo "${LOCKSTEP_LAB_SYSTEM:-debian}")
 case $PACKAGING in incus* | zabbly) CLIENT=incus ADMIN=(incus admin) ;; *) CLIENT=lxc ADMIN=(lxd) ;; esac
 
 fail() {

@@ -12,6 +12,7 @@ up() {
   : > "$LAB/members" # marks the directory as a lab for `down`
   echo "$KIND" > "$LAB/kind"
   echo "$PACKAGING" > "$LAB/packaging"
+  echo "$SYSTEM" > "$LAB/system"
   trap 'code=$?; explain_failure; down; exit $code' EXIT
   post_guard
   claim_network
@@ -70,7 +71,8 @@ plug_in() {
   wait_for 60 "the network namespace of $member" own_network "$pid"
   ip link add "$port" type veth peer name eth0 netns "$pid"
   ip link set "$port" master "$BRIDGE" up
-  nsenter -t "$pid" -n ip addr add "$(ip_of "$member")/24" dev eth0
+  # On a member like Ubuntu, netplan sets the address.
+  [ "$SYSTEM" = ubuntu ] || nsenter -t "$pid" -n ip addr add "$(ip_of "$member")/24" dev eth0
   nsenter -t "$pid" -n ip link set eth0 up
 }
 

@@ -32,6 +32,8 @@ while :; do
   ) || status=$?
   # With its link up, the namespace would refuse connections, which a host without power does not.
   ip link set eth0 down 2> /dev/null || true
+  # The namespace outlives the boot, but netplan's bridge and its address must not.
+  [ ! -e "$dir/root/etc/netplan/50-lab.yaml" ] || ip link del br0 2> /dev/null || true
   find "$cgroup" -mindepth 1 -depth -type d -exec rmdir {} + || true
   if [ "$status" = "$REBOOTED" ]; then sleep 2; else read -r _ < "$dir/power"; fi
 done

@@ -12,6 +12,12 @@ case $PACKAGING in
   snap | signed | zabbly | incus-next) . "$HERE/real/$PACKAGING.sh" ;;
   *) . "$HERE/real/deb.sh" ;;
 esac
+# A system other than plain Debian adds a layer, an archive on the mirror, and files of each member.
+prepare_system() { :; }
+start_system() { :; }
+configure_system() { :; }
+# shellcheck source=/dev/null
+[ "$SYSTEM" = debian ] || . "$HERE/real/$SYSTEM.sh"
 # shellcheck source=/dev/null
 . "$HERE/real/spare-packages.sh"
 # shellcheck source=/dev/null
@@ -31,6 +37,7 @@ require_member_support() {
   [ -w "$CGROUPS/cgroup.procs" ] || missing="$missing, a writable cgroup v2 hierarchy"
   [ -z "$missing" ] || fail "real members need these kernel features: ${missing#, }. Stand-in members run without them."
   prepare_layers
+  prepare_system
   build_once "$SPARE_LAYER" 'a directory of spare packages' download_spare_packages
 }
 
@@ -39,6 +46,7 @@ has_file_system() { grep -qw "$1" /proc/filesystems || modprobe -q "$1" 2> /dev/
 make_store() {
   (cd "$LAB/store" && mkdir "${REVISIONS[@]}")
   start_services
+  start_system
 }
 
 # Some kernels number mount namespaces per CPU, and snap-confine then fails at random. A member therefore stays on one CPU.
@@ -63,6 +71,7 @@ install_member() {
   install -d -o 1000 -g 1000 "$upper/home/ops" "$upper/home/ops/.ssh"
   install -o 1000 -g 1000 -m 600 "$LAB/key.pub" "$upper/home/ops/.ssh/authorized_keys"
   [ "$PACKAGING" != lxd ] || [ -z "${LOCKSTEP_LAB_LXD:-}" ] || install_build "$LOCKSTEP_LAB_LXD" "$upper"
+  configure_system "$member" "$upper"
   start_machine "$member" "$SPARE_LAYER:$LAYERS" "$(cpu_of "$member")"
 }
 
@@ -98,6 +107,7 @@ reset() {
     remove_member "$member"
     rm -rf --one-file-system "${LAB:?}/$member"
   done
+  start_system
   start_cluster
 }
 

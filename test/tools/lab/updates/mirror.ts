@@ -50,9 +50,11 @@ export class Mirror {
       security: `${SIGNED} ${this.#url}/debian-security trixie-security main`,
       lab: `[trusted=yes target=Packages] ${this.#url}/lab ./`,
     };
+    // Members like Ubuntu have the release suite from the start, under Ubuntu's name.
+    const added = suites.filter((suite) => suite !== 'release' || !this.#lab.isLikeUbuntu());
     const commands = [
       `rm -f /etc/apt/sources.list ${SOURCES}/backports.list`,
-      ...suites.map((suite) => `echo 'deb ${sources[suite]}' >${SOURCES}/mirror-${suite}.list`),
+      ...added.map((suite) => `echo 'deb ${sources[suite]}' >${SOURCES}/mirror-${suite}.list`),
       'apt-get update -qq --error-on=any',
     ];
     await runOnAll(this.#lab, commands.join(' && '));
@@ -61,7 +63,11 @@ export class Mirror {
   /** Fetches Debian's files that this command of apt-get would download on any member. */
   async fetchFilesFor(command: string): Promise<void> {
     const uris = (await runOnAll(this.#lab, `apt-get -qq --print-uris ${command}`)).join('\n');
-    const paths = uris.match(/debian(?:-security)?\/pool\/[^']+/g) ?? [];
+    const paths =
+      uris
+        .replaceAll('ubuntu/pool/main/', 'debian/pool/main/')
+        .replaceAll('ubuntu/pool/updates/', 'debian-security/pool/updates/')
+        .match(/debian(?:-security)?\/pool\/[^']+/g) ?? [];
     await requireLabScript(this.#lab.place, ['fetch', ...new Set(paths.map(decodeURIComponent))]);
   }
 

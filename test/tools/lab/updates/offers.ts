@@ -3,6 +3,7 @@
  * returns a one-line description. Each offer of a dummy package publishes a new version.
  */
 import type { Machines } from '../machines.ts';
+import { requireLabScript } from '../shell.ts';
 import {
   describeBootTools,
   describeFirewall,
@@ -20,6 +21,7 @@ import { connectInstances, findClient } from './network.ts';
 
 export const UPDATE_NAMES = [
   'security',
+  'ubuntu-month',
   'no-reboot',
   'slow-script',
   'kernel',
@@ -43,6 +45,7 @@ const LARGE_INITRD = '16M';
 
 const OFFERS: Readonly<Record<UpdateName, (lab: Machines, mirror: Mirror) => Promise<string>>> = {
   security: offerSecurityUpdates,
+  'ubuntu-month': offerUbuntuMonth,
   'no-reboot': async (lab, mirror) => `${await offerPackage(lab, mirror, describeNotes)}, and needs no reboot`,
   'slow-script': async (lab, mirror) =>
     `${await offerPackage(lab, mirror, describeSlowPackage)}, and takes two minutes unless /run/lab-slow.continue exists`,
@@ -70,6 +73,15 @@ async function offerSecurityUpdates(lab: Machines, mirror: Mirror): Promise<stri
   await mirror.fetchFilesFor('upgrade --with-new-pkgs');
   const count = await lab.must('m1', "apt-get -s upgrade --with-new-pkgs | grep '^Inst .*-security' | wc -l");
   return `${count} of Debian's security updates are pending`;
+}
+
+/** real/ubuntu.sh says which update is in which pocket. */
+async function offerUbuntuMonth(lab: Machines, mirror: Mirror): Promise<string> {
+  await requireLabScript(lab.place, ['month']);
+  await runOnAll(lab, 'apt-get update -qq --error-on=any');
+  await mirror.fetchFilesFor('upgrade --with-new-pkgs');
+  const count = await lab.must('m1', "apt-get -s upgrade --with-new-pkgs | grep -c '^Inst '");
+  return `${count} updates are pending, among them systemd, udev, netplan and libc`;
 }
 
 async function isInstalled(lab: Machines, name: string): Promise<boolean> {

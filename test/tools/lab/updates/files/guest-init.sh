@@ -10,4 +10,5 @@ ip link set lo up
 ip link set eth0 up
 udhcpc -f -q -i eth0 -T 1 -A 2 -s /sbin/init &
 httpd -h /tmp
+[ ! -x /etc/rc.local ] || /etc/rc.local &
 while :; do sleep 3600 & wait; done
