@@ -11,7 +11,7 @@ import {
   findRequiredStep,
 } from '../domain/remediation/remediation-step.ts';
 import type { RefusalCode } from '../domain/finding/refusal-codes.ts';
-import type { ProcedureRequest } from '../domain/plan/operations/requests.ts';
+import type { OperationRequest } from '../domain/plan/operations/requests.ts';
 import type { ClusterAccess } from '../domain/policy/member-access.ts';
 import type { Suggestion } from '../procedures/procedure.ts';
 import type { PlannerContext } from '../procedures/shared/planner-context.ts';
@@ -45,22 +45,24 @@ export function selectRefusalAdvice(
   context: PlannerContext,
   cluster: ClusterAccess,
   details: RefusalDetails,
-  refused: ProcedureRequest | null = null,
+  refused: OperationRequest | null = null,
 ): RefusalAdvice {
   const guard = draftGuardStep(context, details);
   // Without a problem to name, the guards fall back to a plain `recover`, which is no answer to a refused operation.
-  const isFallback = refused !== null && guard.action === 'recover';
-  const own = isFallback
-    ? toAdvice({ hint: 'none', command: buildNextCommand('status', cluster.name) })
-    : { ...guard, lockstep: getStepCommand(context, guard) };
+  const isFallback = guard === null || (refused !== null && guard.action === 'recover');
+  const fallback: Suggestion =
+    guard === null && refused !== null
+      ? { hint: 'fix', command: { ...refused, cluster: cluster.name } }
+      : { hint: 'none', command: buildNextCommand('status', cluster.name) };
+  const own = isFallback ? toAdvice(fallback) : { ...guard, lockstep: getStepCommand(context, guard) };
   const isAboutRequest = details.reasons.every(
     ({ code, says }) => ABOUT_THE_REQUEST.has(code) || ABOUT_THE_TARGET.has(says.of),
   );
-  if (isAboutRequest && guard.blockedBy === undefined) return { next: own };
+  if (isAboutRequest && guard?.blockedBy === undefined) return { next: own };
   const { observation, releases } = context.input;
   const diagnosis = diagnose(observation, releases);
   const { remediation } = adaptAdvice({ cluster, observation, releases, diagnosis }, null);
-  const cause = diagnosis.findings.find(({ kind }) => kind === guard.blockedBy?.[0]?.kind);
+  const cause = diagnosis.findings.find(({ kind }) => kind === guard?.blockedBy?.[0]?.kind);
   const first = findRequiredStep(remediation) ?? (cause && findNextStep(remediation, cause));
   // If the step is the recommended recovery, the guards' step is the same one and also names its strategy.
   if (!first || (first.action === 'recover' && details.possible !== null)) return { next: own, remediation };

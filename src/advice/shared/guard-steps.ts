@@ -41,10 +41,11 @@ export interface GuardStep extends StepDraft {
 
 type StepRule = (context: PlannerContext) => GuardStep | null;
 
+/** Null if neither a finding nor a rule has a step for the reason. */
 export function draftGuardStep(
   context: PlannerContext,
   { reasons, possible, defaultBlockers }: RefusalDetails,
-): GuardStep {
+): GuardStep | null {
   if (possible !== null) return draftRequest(context, 'Use the safe alternative', possible);
   const clusterReason = reasons.find(isAboutCluster);
   // No recovery can be planned now, so a user who must recover first is pointed to whatever blocks the recovery.
@@ -52,7 +53,7 @@ export function draftGuardStep(
   const first = useDefaultBlockers ? defaultBlockers.find(isAboutCluster) : clusterReason;
   if (first === undefined) return draftRequest(context, '', null);
   const started = useDefaultBlockers && NEEDS_VERSION_CHANGE.has(first.code) ? start(context) : null;
-  return started ?? draftFor(context, first) ?? explain('See what is blocking the request')(context);
+  return started ?? draftFor(context, first);
 }
 
 /** Stopped members must be started before they can be moved to a common build. */

@@ -12,7 +12,7 @@ import {
   findRecommendedStrategy,
   findStrategyBlockers,
 } from '../../procedures/select-strategy.ts';
-import { deferTo, draftGuardStep, draftRequest, type GuardStep } from './guard-steps.ts';
+import { deferTo, draftGuardStep, draftRequest, explain, type GuardStep } from './guard-steps.ts';
 import type { StepDraft } from './step-drafts.ts';
 
 export function draftRecovery(
@@ -49,5 +49,6 @@ function draftBlockerStep(context: PlannerContext, requested: Strategy | null): 
   // A finding whose kind matches the first blocker is the most specific.
   const code: string | undefined = reasons[0]?.code;
   const finding = context.input.diagnosis.findings.find((one) => one.kind === code && !suggestsRecovery(one));
-  return deferTo(finding) ?? draftGuardStep(context, { reasons, possible: recommended, defaultBlockers });
+  const step = deferTo(finding) ?? draftGuardStep(context, { reasons, possible: recommended, defaultBlockers });
+  return step ?? explain('See what is blocking the request')(context);
 }
