@@ -1,5 +1,5 @@
 /** Predicts what an evacuation does to each instance, as the daemons' `evacuateInstances` and `CanMigrate` decide it. */
-import type { Fate, StopCause } from './stop-results.ts';
+import type { Fate, StopCause, StopScope } from './stop-results.ts';
 import type { InstanceDevice, MemberInstance, SchedulerMember, Workload } from '../observation/maintenance-facts.ts';
 import { type DaemonRules, LOCAL_DRIVERS, REFRESHABLE_DRIVERS } from '../observation/daemon-rules.ts';
 
@@ -58,10 +58,13 @@ export function hasLocalDisk(instance: MemberInstance, workload: Workload): bool
   return LOCAL_DRIVERS.includes(findDriver(findRootPool(instance), { workload }));
 }
 
-/** The daemon checks the devices of stopped instances too. */
-export function crashesEvacuation({ evacuateMode, devices }: MemberInstance, { rules }: EvacuationContext): boolean {
-  const lacksPool = devices.some(({ type, isRootDisk, pool }) => type === 'disk' && !isRootDisk && pool === null);
-  return evacuateMode === 'auto' && lacksPool && !rules.has('survivesDiskWithoutPool');
+/** The daemon checks stopped instances too. With any `stops`, the step sets the mode `stop` on one with a host path. */
+export function crashesEvacuation(instance: MemberInstance, { rules }: EvacuationContext, stops?: StopScope): boolean {
+  const disks = instance.devices.filter(
+    ({ type, isRootDisk, pool }) => type === 'disk' && !isRootDisk && pool === null,
+  );
+  if (stops !== undefined && disks.some(({ sourcePrefix }) => sourcePrefix === null)) return false;
+  return instance.evacuateMode === 'auto' && disks.length > 0 && !rules.has('survivesDiskWithoutPool');
 }
 
 export function failsOnProtection(instance: MemberInstance, context: EvacuationContext): boolean {

@@ -78,7 +78,7 @@ export function checkInstances(context: DiagnosisContext, input: StopGateInput):
       ...(needsEvacuation ? checkOwnResources(own.facts, evacuation) : []),
       ...checkOwnPools(own, touched),
       ...checkSilentPools(context, (member) => (member === own.member ? touched : listArrivals(member))),
-      ...checkEachInstance(instances, evacuation, isEvacuated),
+      ...checkEachInstance(instances, evacuation, input.stops),
       ...checkMoves(moved, evacuation),
       ...checkTargets(context, evacuation, moved),
       ...checkVmTargets(context, evacuation, moved),
@@ -132,10 +132,8 @@ function selectByFate(
 function checkEachInstance(
   instances: readonly PredictedInstance[],
   evacuation: EvacuationContext,
-  isEvacuated: boolean,
+  stops: StopScope | undefined,
 ): readonly StopBlocker[] {
-  // The daemon checks whether an instance can move before it applies the request's mode, so its own mode counts here.
-  const inspected = isEvacuated ? [] : evacuation.workload.instances;
   // The evacuation starts these stopped instances on their target, so the restore has to move them as running ones.
   const started = instances.filter(({ fate }) => fate.kind === 'moved' && fate.isStarted);
   const stopped = [...instances.filter(({ fate }) => isInterrupted(fate)), ...started];
@@ -147,7 +145,7 @@ function checkEachInstance(
   const suspended = selectByFate(instances, 'stopped').filter(({ evacuateMode }) => evacuateMode === 'stateful-stop');
   const affected = [
     ['ephemeral', stopped.filter(({ isEphemeral }) => isEphemeral)],
-    ['evacuation-crash', inspected.filter((instance) => crashesEvacuation(instance, evacuation))],
+    ['evacuation-crash', instances.filter((instance) => crashesEvacuation(instance, evacuation, stops))],
     ['not-live', live.filter((instance) => !isStatefulVm(instance))],
     ['not-refreshable', arriving.filter((instance) => failsToRefresh(instance, evacuation))],
     ['not-stateful', suspended.filter((instance) => !isStatefulVm(instance))],

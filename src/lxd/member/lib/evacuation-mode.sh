@@ -4,8 +4,12 @@
 # The request's mode `stop` applies to every instance, and LXD 5.0.2 ignores it. Where it does not fit, the instances get
 # cluster.evacuate=stop until the request has ended. The same change saves their own value in $SAVED_MODE_KEY, so it follows
 # an instance that a user renames or moves, and the next evacuation or restore can revert it after a power loss.
+#
+# In any mode, older daemons crash on an instance with cluster.evacuate=auto and a disk without a pool, so such an instance
+# gets the setting too. A host path keeps it from moving even on shared storage.
 . lib/concurrent-work.sh
 . probe/queries.sh
+. probe/workload.sh
 
 SAVED_MODE_KEY=user.lockstep.evacuate
 MAX_OVERRIDE_PASSES=5
@@ -15,6 +19,16 @@ EVACUATE_MODE_SQL="COALESCE(($INSTANCE_VALUE_SQL 'cluster.evacuate'), \
 # A volume on shared storage belongs to no member.
 IS_SHARED_SQL="EXISTS (SELECT 1 FROM storage_volumes v WHERE v.name = instances.name \
 AND v.project_id = instances.project_id AND v.type IN (0, 3) AND v.node_id IS NULL)"
+
+# print_poolless_sql CONDITION: whether the instance has the mode `auto` and a disk (type 2) without a pool, which meets
+# the condition. Of the devices with one name, its own counts, or else that of its last profile.
+print_poolless_sql() {
+  printf '%s' "$EVACUATE_MODE_SQL = 'auto' AND EXISTS (SELECT 1 FROM (SELECT type, pool, prefix, MAX(priority) FROM ( \
+SELECT *, 1000000 AS priority FROM ($(print_devices_sql instance)) WHERE owner = instances.id \
+UNION ALL SELECT inherited.*, apply_order FROM ($(print_devices_sql profile)) AS inherited \
+JOIN instances_profiles ON profile_id = owner WHERE instance_id = instances.id) GROUP BY name) \
+WHERE type = 2 AND pool IS NULL AND $1)"
+}
 
 # list_mode_entries CONDITION: sets $mode_entries to a word for each instance that meets it, for `select_instance`:
 #
@@ -35,11 +49,12 @@ keep_instances_in_place() {
   state_mode='' overridden_labels=''
   [ -n "$stop_scope" ] || return 0
   call_lxd_api 10 GET /1.0 || return 1
+  scope_condition=
+  [ "$stop_scope" = all ] || scope_condition="AND (NOT $IS_SHARED_SQL OR $(print_poolless_sql "prefix NOT GLOB '[a-z]*'"))"
   if has_api_extension "$lxd_response" clustering_evacuation_mode; then
     list_mode_exceptions || return 1
-    [ -n "$mode_entries" ] || { state_mode=stop; return 0; }
+    [ -n "$mode_entries" ] || state_mode=stop scope_condition="AND $(print_poolless_sql 1)"
   fi
-  if [ "$stop_scope" = local ]; then scope_condition="AND NOT $IS_SHARED_SQL"; else scope_condition=; fi
   change_modes override_mode "hex(n.name) = '$own_name_hex' AND $EVACUATE_MODE_SQL NOT LIKE '%stop' $scope_condition"
 }
 
