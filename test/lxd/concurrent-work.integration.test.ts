@@ -121,6 +121,42 @@ describeEachPackaging((suite) => {
     expect(result).toMatchObject({ status: 'failed', reason: 'restore-failed', requests: '5' });
   });
 
+  test('a restore that fails for one instance and puts the member back in service is retried', () => {
+    const { result, run } = play({
+      step: RESTORE,
+      instances: { db: 'away moving 103' },
+      requests: [
+        ['echo 0 >state; progress Stopping db; put db away off 102', 'Migration API failure: no space left on device'],
+        ['relocate db here'],
+      ],
+    });
+    expect(result).toMatchObject({ status: 'failed', reason: 'restore-failed', stopped: 'db' });
+    expect(run(RESTORE)).toEqual({ status: 'done', started: 'db', changes: ['record db', 'start db'] });
+  });
+
+  test('a deletion fails no restore, although the member is back in service afterward', () => {
+    const { result } = play({
+      step: RESTORE,
+      instances: { db: 'away moving 103', gone: 'away moving 103' },
+      requests: [['echo 0 >state; rm instances/gone; put db here on 103', NOT_FOUND]],
+    });
+    expect(result).toEqual({ status: 'done', changes: [] });
+  });
+
+  test("a failed start is not taken for a user's stop because of another instance's error", () => {
+    const { result } = play({
+      step: RESTORE,
+      instances: { db: 'here on 102', web: 'here on 102' },
+      requests: [
+        [
+          'echo 0 >state; progress Starting db; put db here off 102; progress Starting web; put web here on 103',
+          String.raw`${dialect.startError} "db": Failed to run: forkstart\n${dialect.startError} "web": The instance is already running`,
+        ],
+      ],
+    });
+    expect(result).toEqual({ status: 'done', started: 'db', changes: ['record db', 'start db'] });
+  });
+
   test('a member that stays evacuated after a conflict is not asked again', () => {
     const { result } = play({
       step: EVACUATE,

@@ -23,12 +23,23 @@ describeEachPackaging((suite) => {
   const restore = (script: string, files?: Files) =>
     play({ step: RESTORE, instances: { db: 'here on 102 1' }, requests: [[script]] }, files);
 
-  test('a member in service is restored only if the plan says so', () => {
-    const story = { instances: { db: 'away on 103 1' }, requests: [['put db here on 103 2']] } as const;
-    const inService = { state: '0\n' };
-    expect(play({ ...story, step: RESTORE }, inService).result).toMatchObject({ reason: 'still-away' });
+  test('an instance that is stopped on a member in service is started only if the plan says so', () => {
+    const story = { instances: { db: 'here on 102 1' }, requests: [['put db here on 103 2']] } as const;
+    const countRequests = (step: Story['step']) => {
+      const { result, root } = play({ ...story, step }, { state: '0\n', requests: '' });
+      expect(result).toEqual({ status: 'done', changes: [] });
+      return root.read('lxd/requests').length;
+    };
+    expect([RESTORE, { ...RESTORE, isInService: true } as const].map(countRequests)).toEqual([0, 1]);
+  });
+
+  test.each([
+    ['an older daemon leaves an instance away', 'away on 103 1', { status: 'failed', reason: 'still-away' }],
+    ['nothing is left to restore', 'here on 103 1', { status: 'done' }],
+  ])('after "already restored", the instances decide the result: %s', (_, db, expected) => {
     const step = { ...RESTORE, isInService: true } as const;
-    expect(play({ ...story, step }, inService).result).toMatchObject({ status: 'done' });
+    const requests = [['', 'Cluster member is already restored']] as const;
+    expect(play({ step, instances: { db }, requests }, { state: '0\n' }).result).toMatchObject(expected);
   });
 
   test('a process that has the old PID of a network helper is not left for the daemon to kill', () => {

@@ -187,6 +187,43 @@ describe('evacuate', () => {
   });
 });
 
+describe('a disk without a pool, on a daemon that it crashes', () => {
+  const withDisk = (pool: string, sourcePrefix: string | null) => {
+    const devices = [buildDevice({ name: 'root', isRootDisk: true, pool }), buildDevice({ sourcePrefix })];
+    const pools = [
+      { name: 'local', driver: 'zfs' },
+      { name: 'remote', driver: 'ceph' },
+    ];
+    return { hosts: { m2: { workload: ok(buildWorkload({ pools, instances: [buildInstance({ devices })] })) } } };
+  };
+
+  test.each([
+    ['reboot m2', 'local', null],
+    ['reboot m2', 'remote', null],
+    ['reboot m2', 'local', 'cloud-init:'],
+    ['reboot m2 --stop-instances', 'remote', 'cloud-init:'],
+    ['evacuate m2', 'local', null],
+  ])('%s is planned with a root disk on %s and the source prefix %s', (line, pool, prefix) => {
+    expect(requirePlan(plan(line, withDisk(pool, prefix))).instancesStopped).toBe(1);
+  });
+
+  test.each([
+    ['reboot m2 --move-instances', 'local', null],
+    ['reboot m2', 'remote', 'cloud-init:'],
+  ])('%s is refused with a root disk on %s and the source prefix %s', (line, pool, prefix) => {
+    const result = plan(line, withDisk(pool, prefix));
+    expect(listReasons(result)).toEqual(['evacuation-crash']);
+    expect(result).toMatchObject({ next: { lockstep: { command: { options: { 'stop-instances': true } } } } });
+  });
+});
+
+test('a blocker that is no finding leads to the same request again', () => {
+  const result = plan('reboot m2', { hosts: { m2: withInstances({ isEphemeral: true }) } });
+  expect(result).toMatchObject({
+    next: { lockstep: { role: 'follows', command: { name: 'reboot', members: ['m2'] } } },
+  });
+});
+
 describe('restore', () => {
   const RESTORE = ['await-peer m1 m3', 'restore m2 if ok-to-restore'];
 
@@ -204,24 +241,30 @@ describe('restore', () => {
   });
 
   test.for([
-    ['6.0.5', false],
-    ['6.0.6', true],
-    ['6.21', false],
-    ['6.22', true],
-  ] as const)('after a failed evacuation, Incus %s restores at once: %s', ([version, isDirect]) => {
+    ['deb-incus', '6.0.5', false],
+    ['deb-incus', '6.0.6', true],
+    ['deb-incus', '6.21', false],
+    ['deb-incus', '6.22', true],
+    ['snap-lxd', '5.0.13', false],
+    ['snap-lxd', '5.0.14', true],
+    ['snap-lxd', '5.21.11', false],
+    ['snap-lxd', '5.21.12', true],
+    ['snap-lxd', '6.10.4', false],
+    ['snap-lxd', '7.0', true],
+  ] as const)('%s %s restores a member in service at once: %s', ([packaging, version, isDirect]) => {
     const context = buildPlannerContext(buildInput({ hosts: { m2: DISPLACED }, input: { run: 'r000001' } }));
     const reached = context.reached.map((one) => ({
       ...one,
       facts: { ...one.facts, api: { ...one.facts.api, version } },
     }));
-    const onIncus = { ...context, reached, pkg: getPackaging({ packaging: 'deb-incus' }) };
+    const onVersion = { ...context, reached, pkg: getPackaging({ packaging }) };
     const request = { name: 'restore', members: [requireMemberName('m2')], options: {} } as const;
     const calls = getRules(request)
-      .stages(onIncus, request)
+      .stages(onVersion, request)
       .map(({ members, paramsFor }) => paramsFor(members[0]));
     expect(calls.map(({ kind }) => kind)).toEqual([...(isDirect ? [] : ['evacuate']), 'await-peer', 'restore']);
     expect('isInService' in calls.at(-1)).toBe(isDirect);
-    expect('evacuatesFirst' in getRules(request).details(onIncus, request)).toBe(!isDirect);
+    expect('evacuatesFirst' in getRules(request).details(onVersion, request)).toBe(!isDirect);
   });
 
   test.each([
@@ -529,15 +572,11 @@ describe.for(['evacuate', 'reboot'])('%s --stop-instances', (name) => {
     },
   );
 
-  // The daemon inspects the devices before it applies the mode.
-  test.for([{ isEphemeral: true }, { devices: [buildDevice({ name: 'data', type: 'disk', pool: null })] }])(
-    'is neither offered nor planned for an instance with %o',
-    (fields) => {
-      const hosts = { m2: withInstances(fields) };
-      expect(JSON.stringify(plan(`${name} m2`, { hosts }))).not.toContain('stop-instances');
-      expect(listStages(plan(request, { hosts }))).toEqual(['not-ok-to-stop']);
-    },
-  );
+  test('is neither offered nor planned for an ephemeral instance', () => {
+    const hosts = { m2: withInstances({ isEphemeral: true }) };
+    expect(JSON.stringify(plan(`${name} m2`, { hosts }))).not.toContain('stop-instances');
+    expect(listStages(plan(request, { hosts }))).toEqual(['not-ok-to-stop']);
+  });
 });
 
 describe('local disks', () => {

@@ -39,7 +39,7 @@ const FIRST_RELEASES = {
   /** The daemon rejects an evacuation, in any mode, until all of the member's pools and networks have started. */
   needsResourcesToEvacuate: { LXD: ['5.21.4', '6.5'], Incus: [] },
   /** Before, the daemon rejects the restore of a member that a failed evacuation has put back in service. */
-  restoresMemberInService: { LXD: [], Incus: ['6.0.6', '6.22'] },
+  restoresMemberInService: { LXD: ['5.0.14', '5.21.12', '6.10.5'], Incus: ['6.0.6', '6.22'] },
   evacuationEndsVote: { LXD: ['6.9'], Incus: [] },
   /** Before, a daemon that gets SIGTERM waits `core.shutdown_timeout` for its operations and sessions. */
   cutsOffOperations: { LXD: ['5.21.4', '6.4'], Incus: [] },

@@ -136,7 +136,7 @@ export type StepParams =
   | { readonly kind: 'evacuate'; readonly run: RunId; readonly waitS: number; readonly stops?: StopScope }
   /**
    * Restore the member. Done when its instances are back and those that ran before run again, within `waitS`. With
-   * `isInService`, the request is sent although the member is not evacuated.
+   * `isInService`, the member is treated as evacuated although it is in service.
    */
   | { readonly kind: 'restore'; readonly run: RunId; readonly waitS: number; readonly isInService?: true }
   /** Check that the staged host updates are those with this `hashPackageList`. */

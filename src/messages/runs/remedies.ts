@@ -79,6 +79,7 @@ function getRemedies(pkg: Packaging): Readonly<Record<string, StepRemedy>> {
     'site-check-unusable': { fix: `correct the file in ${SITE_CHECKS_DIR} on the member` },
     'socket-active': { fix: `stop ${pkg.socket}` },
     'start-failed': { fix: `start ${pkg.product} as "status" advises`, alternative: 'A retry alone only waits.' },
+    'still-away': { fix: 'move those instances back', alternative: 'Or abort and restore the member.' },
     'still-running': {
       fix: 'move or stop those instances',
       alternative: 'Or abort, restore the member and plan again.',

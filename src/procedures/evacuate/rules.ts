@@ -147,7 +147,7 @@ function preventsEvacuation(blocker: StopBlocker, member: ReachedMember): boolea
 
 /**
  * Before LXD 6.9, an evacuation that fails halfway resets the member's state but leaves the moved instances where they
- * are. LXD and older releases of Incus then refuse a restore, so the plan completes the evacuation first.
+ * are. Older daemons then refuse a restore, so the plan completes the evacuation first.
  */
 export const restore: ProcedureRules<'restore'> = {
   needsMaintenanceFacts: () => true,

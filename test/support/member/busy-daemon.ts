@@ -92,7 +92,7 @@ case $* in
     publish
     accept
     ;;
-  */wait*) echo "{\"error\":\"$(sed 's/"/\\"/g' error)\",\"metadata\":{}}" ;;
+  */wait*) printf '%s\n' "{\"error\":\"$(sed 's/"/\\"/g' error)\",\"metadata\":{}}" ;;
   */1.0/operations*) echo "{\"metadata\":{\"running\":[$([ ! -e listing ] || . ./listing)]}}" ;;
   */1.0/instances/*)
     name=$(/usr/bin/printf "$(echo "$url" | sed -E 's,.*/instances/([^/?]*).*,\1,; s/%/\\x/g')")
@@ -171,7 +171,7 @@ export function playStory({ members, pkg }: PackagingSuite, dialect: Dialect, st
   for (const [name, text] of Object.entries({ ...own, ...files })) root.put(`lxd/${name}`, text);
   for (const [name, line] of Object.entries(story.instances)) root.put(`lxd/instances/${name}`, `${line}\n`);
   for (const [index, [script, error]] of story.requests.entries()) {
-    const end = error === undefined ? 'echo $result >state' : `echo '${error}' >error`;
+    const end = error === undefined ? 'echo $result >state' : `printf %s '${error}' >error`;
     root.put(`lxd/request.${index + 1}`, `${script}\n${end}\n`);
   }
   // Like the engine, this sends the step once and then polls its check.

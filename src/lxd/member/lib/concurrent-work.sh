@@ -79,9 +79,11 @@ is_named_after() {
   case $request_error in *"$1 \\\"${instance_label##*/}\\\""* | *"$1 \"${instance_label##*/}\""*) ;; *) false ;; esac
 }
 
-# An evacuation ends at its first failure, and does not always name the instance. A restore names it, and Incus then goes on.
+# An evacuation ends at its first failure, and does not always name the instance. A restore can go on, and then reports
+# each failure on a line that names its instance.
 is_failed_start() {
-  case $request_error in *'nstance is already '* | *'container is already '*) return 1 ;; esac
+  own_error=${request_error#*\\\""${instance_label##*/}"\\\"}
+  case ${own_error%%\\n*} in *'nstance is already '* | *'container is already '*) return 1 ;; esac
   [ "$is_named" = no ] || return 0
   last_event=${events%% conflict *}
   last_event=${last_event%% user-stop:*}

@@ -111,7 +111,11 @@ change_member_state() {
     read_state_operations || fail_state_change no-answer
     [ -z "$state_operations" ] || save_state_result failed reason=maintenance-running
     collect_expected_instances || fail_state_change no-answer
-    case $state_action:${restores_in_service:-$is_evacuated} in evacuate:no | restore:yes) ;; *) break ;; esac
+    # Current daemons put a member back in service even if its restore fails for some instances.
+    case $state_action:${restores_in_service:-$is_evacuated}:$places_before in
+      evacuate:no:* | restore:yes:* | restore:*@away*) ;;
+      *) break ;;
+    esac
     require_none_frozen
     request_state_change && break
     prepare_next_request
@@ -152,6 +156,8 @@ request_state_change() {
   run_lxd_operation POST "/1.0/cluster/members/$percent_encoded/state" \
     "{\"action\":\"$state_action\"${state_mode:+,\"mode\":\"$state_mode\"}}"
   state_request_status=$? request_error=$lxd_error is_moved=$is_confirmed
+  # LXD answers so if nothing is left to restore, and older daemons for any member in service. `judge_restore` tells which.
+  case $request_error in *'member is already restored'*) state_request_status=0 ;; esac
   await_instance_operations
   if [ "$state_action" = evacuate ]; then end_event_recording; else end_restore_watch; fi
   # If the step goes on, it tries this again and reports a failure.
@@ -215,9 +221,8 @@ account_for_stops() {
 
 mark_stops_clear() { [ "$was_unclear" = yes ] || rm -f "$state_unclear_file"; }
 
-# Ends with a failure, unless users explain the failed request and the member is in its earlier state again.
+# Ends with a failure, unless users explain the failed request and the daemon would accept another.
 prepare_next_request() {
-  state_before=$is_evacuated
   list_move_copies || fail_request
   for copy_entry in $move_copies; do
     case $copies_before in *"${copy_entry##*:}"*) continue ;; esac
@@ -226,7 +231,7 @@ prepare_next_request() {
   done
   # The request itself deletes an ephemeral instance, and then misses it.
   is_user_conflict && [ "$has_ephemeral" = no ] && [ "$request_count" -lt "$MAX_STATE_REQUESTS" ] || fail_request
-  read_own_member && [ "$is_evacuated" = "$state_before" ] || fail_request
+  read_own_member && [ "$state_action:$is_evacuated" != evacuate:yes ] || fail_request
   last_conflict=$(print_error_values "$request_error")
   last_conflict=${last_conflict%% *}
   last_conflict=${last_conflict#error=}

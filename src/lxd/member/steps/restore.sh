@@ -1,6 +1,6 @@
 # Restores this member after an evacuation. The step is done when every instance that was moved away is back, and each
-# one that ran before runs again. With in-service=yes, it also restores a member that a failed evacuation has put back in
-# service, which only newer releases of Incus accept.
+# one that ran before runs again. With in-service=yes, it treats a member that a failed evacuation or restore has put back
+# in service like an evacuated one, which only newer daemons accept.
 . lib/member-state.sh
 
 define_restore() {
