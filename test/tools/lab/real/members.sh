@@ -82,8 +82,9 @@ install_build() { # DIRECTORY UPPER_LAYER
   install -D -t "$2/usr/bin" "$1/lxd" "$1/lxc"
   [ ! -d "$1/lib" ] || install -D -t "$2/usr/lib/$(uname -m)-linux-gnu" "$1"/lib/*
   mkdir -p "$2/var/lib/dpkg"
-  sed "/^Package: lxd\(-client\)\?$/,/^$/ s/^Version: .*/Version: $(cat "$1/version")-1/" "$CONTAINER_LAYER/var/lib/dpkg/status" \
-    > "$2/var/lib/dpkg/status"
+  # apt installs nothing while the daemon depends on another version of the client.
+  sed -E "/^Package: lxd(-client)?$/,/^$/ s/(^Version: |lxd-client \(= )[^)]*/\1$(cat "$1/version")-1/" \
+    "$CONTAINER_LAYER/var/lib/dpkg/status" > "$2/var/lib/dpkg/status"
 }
 
 # systemd creates this link when it has started the unit.
