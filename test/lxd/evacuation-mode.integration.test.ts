@@ -17,7 +17,9 @@ function recordModes(instance: Instance): () => readonly (string | undefined)[] 
   Object.defineProperty(instance, 'config', {
     enumerable: true,
     get: () => history.at(-1),
-    set: (config) => history.push(config),
+    set(config) {
+      history.push(config);
+    },
   });
   return () => history.map((config) => config?.['cluster.evacuate']);
 }
