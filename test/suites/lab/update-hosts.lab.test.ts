@@ -1,6 +1,7 @@
 /**
  * Debian's security updates on real members, with Incus and with the signed snap, in `restricted` mode and with default
- * settings. What was installed, rebooted and stopped is read on the members.
+ * settings. With LOCKSTEP_LAB_LXD, it also runs on that build. What was installed, rebooted and stopped is read on
+ * the members.
  *
  * @covers commands/update-hosts.ts src/app/run/stage-updates.ts src/procedures/update-hosts src/procedures/reboot
  * @covers src/lxd/member/commands/stage-updates.sh src/lxd/member/steps/*-updates.sh src/lxd/member/lib/outdated-services.sh
@@ -23,12 +24,13 @@ const ALL = ['m1', 'm2', 'm3'];
 const SCHEDULE_LEAD_MS = 150_000;
 /** Lists the pending security updates, except those of the daemon and its database. */
 const LIST_SECURITY_UPDATES = String.raw`apt-get -s upgrade --with-new-pkgs |
-  awk '/^Inst .*-security/ && $2 !~ /incus|cowsql|raft/ { print $2 }'`;
+  awk '/^Inst .*-security/ && $2 !~ /incus|lxd|cowsql|dqlite|raft/ { print $2 }'`;
 
 describe.each([
   ['incus', 'incus'],
   ['snap', 'signed'],
-] as const)('%s', (_, packaging) => {
+  ...(process.env['LOCKSTEP_LAB_LXD'] === undefined ? [] : [['another build of LXD', 'lxd']]),
+])('%s', (_, packaging) => {
   let lab: Lab;
   let config: string;
   let data: string;
