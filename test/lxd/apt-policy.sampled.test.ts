@@ -51,7 +51,7 @@ const STORY = fc.record({
   preferences: fc.constantFrom('preferences', 'preferences.d/local'),
   defaultRelease: fc.constantFrom(null, null, null, 'noble', 'noble-updates', '/^noble(|-security|-updates)$/'),
   display: fc.subarray(DISPLAY_OPTIONS),
-  vendor: fc.constantFrom('alive', 'gone', 'never-fetched', 'renamed'),
+  vendor: fc.constantFrom('alive', 'alive', 'alive', 'gone', 'never-fetched', 'renamed'),
   isSecurityOnly: fc.boolean(),
 });
 

@@ -88,8 +88,8 @@ describe('update-hosts', () => {
     );
     expect([impact.action, ...impact.warnings]).toMatchInlineSnapshot(`
       [
-        "Install 2 packages (2 security) on each of m1 and m2; 1 package (0 security) on m3, one host at a time. Notable: kernel 6.12.2-amd64 and OpenSSL. Expected to reboot: m1 and m2. No other host reboots.",
-        "Security updates left out on m1: incus-base (the daemon, Ceph and OVN need an upgrade of their own).",
+        "Install 2 packages (2 security) on each of m1 and m2; 1 package (0 security) on m3, one host at a time. Notable: kernel 6.12.2-amd64 and OpenSSL. Only m1 and m2 may reboot.",
+        "Security updates left out on m1: incus-base (needs an upgrade of its own).",
         "Left out: 1 non-security update. Use "upgrade" for LXD.",
       ]
     `);

@@ -23,7 +23,7 @@ function getReasonMessages(pkg: Packaging): Readonly<Record<string, string>> {
     'updates-busy': 'an earlier call is still preparing the updates',
     'updates-changed': 'a staged package no longer has its approved hash',
     'updates-conflict': 'apt cannot install only the approved versions, because the installed packages have changed',
-    'updates-dkms': 'apt could not install the updates, because a kernel module did not build',
+    'updates-dkms': 'a kernel module did not build',
     'updates-failed': 'apt could not install the updates',
     'updates-gone': 'the updates are no longer staged',
     'updates-interrupted': 'apt ended without a result, for example because the host restarted',

@@ -106,8 +106,9 @@ export function formatRebootForecast(details: RebootDetails): string {
   const isBound = others.every(({ staysUp }) => staysUp);
   if (expected.length === 0)
     return isBound ? 'No host reboots.' : 'No reboot is due so far, but a host reboots if one is due at its turn.';
-  const rest = isBound ? 'No other host reboots.' : 'Any other host reboots too if that is due at its turn.';
-  return joinSentences(`Expected to reboot: ${listTruncated(expected)}.`, others.length === 0 ? null : rest);
+  if (others.length > 0 && isBound) return `Only ${listTruncated(expected)} may reboot.`;
+  const rest = others.length === 0 ? null : 'Any other host reboots too if that is due at its turn.';
+  return joinSentences(`Expected to reboot: ${listTruncated(expected)}.`, rest);
 }
 
 export function listHosts({ hosts }: RebootDetails): string {

@@ -9,7 +9,7 @@ import type { RefusalMessages } from '../../text/refusal-messages.ts';
 import type { ProcedureMessages } from '../procedure.ts';
 import { describeReboots, formatEvacuatedHosts, formatRebootForecast } from '../shared/host-messages.ts';
 import { formatHostStageTitle } from '../shared/messages.ts';
-import { groupHosts } from './host-groups.ts';
+import { formatHosts, groupHosts } from './host-groups.ts';
 import { listMissingFixes, listSourceWarnings } from './missing-messages.ts';
 import {
   formatCounts,
@@ -123,13 +123,10 @@ function formatResult({ updates }: UpdateDetails, run: Run): string {
       hosts,
       ({ installation }) => installation?.kept,
       (on, names) => `Changed configuration kept on ${on}. Compare it with ${names}.`,
-    ),
-    ...listNamed(
-      hosts,
-      ({ pending }) => pending ?? undefined,
-      (on, names) => `Still pending on ${on}: ${names}.`,
+      MAX_PATHS,
     ),
     ...gaps,
+    ...listNamed(hosts, listOtherPending, (on, names) => `Still pending on ${on}: ${names}.`),
   ];
   if (uncounted.length > 0)
     return [
@@ -141,6 +138,13 @@ function formatResult({ updates }: UpdateDetails, run: Run): string {
     gaps.length === 0 &&
     listUnusedKernels(run).length === 0;
   return [...lines, ...(isComplete ? ['Nothing is pending.'] : [])].join('\n');
+}
+
+/** The security updates have lines of their own, except in a run of 0.8.0, which only counted them. */
+function listOtherPending({ pending, remaining }: HostResult): (NameList & { readonly security?: number }) | undefined {
+  if (remaining.updates.length === 0) return pending ?? undefined;
+  const names = remaining.updates.filter(({ isSecurity }) => !isSecurity).map(({ name }) => name);
+  return { count: names.length, names };
 }
 
 /** Names the security updates that the hosts still lack, and the sources that may hide others. */
@@ -181,19 +185,22 @@ function listNamed(
   hosts: readonly HostOutcome[],
   select: (host: HostOutcome) => (NameList & { readonly security?: number }) | undefined,
   format: (members: string, names: string) => string,
+  limit = MAX_NAMES,
 ): readonly string[] {
   const named = hosts.flatMap((host) => {
     const list = select(host);
     return list === undefined || list.count === 0 ? [] : [{ member: host.member, list }];
   });
   const groups = groupHosts(named, ({ list }) =>
-    list.security === undefined ? formatNames(list) : `${formatNames(list)} (${list.security} security)`,
+    list.security === undefined ? formatNames(list, limit) : `${formatNames(list, limit)} (${list.security} security)`,
   );
-  if (groups.length <= MAX_VARIANTS) return groups.map(({ members, text }) => format(listTruncated(members), text));
-  return [format(listTruncated(memberNames(named).toSorted()), "each host's list in the report")];
+  if (groups.length <= MAX_VARIANTS)
+    return groups.map(({ members, text }) => format(formatHosts(members, hosts), text));
+  return [format(formatHosts(memberNames(named).toSorted(), hosts), "each host's list in the report")];
 }
 
 const MAX_NAMES = 3;
+const MAX_PATHS = 2;
 
 export function formatNames({ count, names }: NameList, limit: number = MAX_NAMES): string {
   const shown = names.slice(0, count > limit ? limit - 1 : count);

@@ -3,7 +3,7 @@ import { memberNames, type MemberName } from '../../domain/common/ids.ts';
 import type { UpdateObstacle } from '../../domain/observation/host-updates.ts';
 import type { HostUpdates, LeftOutPackage } from '../../domain/plan/operations/host-updates.ts';
 import { inflect, listTruncated } from '../../text/grammar.ts';
-import { groupHosts } from './host-groups.ts';
+import { formatHosts, groupHosts } from './host-groups.ts';
 
 /** `unplanned`: nothing keeps it back, but it was not among the approved packages. */
 type Reason = UpdateObstacle | LeftOutPackage['reason'] | 'unplanned';
@@ -16,7 +16,7 @@ const REASONS: Readonly<Record<Reason, string>> = {
   phase: 'a phased update that has not reached the host',
   source: 'its source could not be fetched',
   held: 'held or kept back by apt',
-  cluster: 'the daemon, Ceph and OVN need an upgrade of their own',
+  cluster: 'needs an upgrade of its own',
   dependent: 'needs a newer daemon, Ceph or OVN',
   unplanned: 'not in the approved plan, so request update-hosts again',
   'not-security': 'no security update',
@@ -52,9 +52,9 @@ export function listMissing(hosts: readonly HostPackages[], formatList = listTru
       .filter(({ names }) => names.length > 0);
     const groups = groupHosts(affected, ({ names }) => formatList(names));
     if (groups.length <= MAX_VARIANTS || formatList !== listTruncated)
-      return groups.map(({ members, text }) => `on ${formatList(members)}: ${text} (${reason})`);
+      return groups.map(({ members, text }) => `on ${formatHosts(members, hosts, formatList)}: ${text} (${reason})`);
     const all = [...new Set(affected.flatMap(({ names }) => names))].toSorted();
-    return `on ${formatList(memberNames(affected).toSorted())}: some of ${formatList(all)} (${reason})`;
+    return `on ${formatHosts(memberNames(affected).toSorted(), hosts)}: some of ${formatList(all)} (${reason})`;
   });
 }
 

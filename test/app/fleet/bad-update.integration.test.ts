@@ -99,7 +99,7 @@ test('a bad package is downgraded and held, and no later run installs it', async
   expect(card.text).toContain('On m3 and m1');
   for (const name of ['m1', 'm3']) await paste(hosts, name, findCommands(card));
   await expectWorking(hosts);
-  expect((await hosts.request('update-hosts prod')).text).toContain('no updates to install');
+  expect((await hosts.request('update-hosts prod')).text).toContain('no updates that update-hosts can install');
   expect(hosts.listHosts('apt-started')).toEqual(['m2']);
 });
 

@@ -17,9 +17,7 @@ test('one approval updates all hosts, and reboots only those on which that is du
   offerPackages(hosts.site.member('m1'), UPDATES.library);
   offerPackages(hosts.site.member('m2'), UPDATES.kernel);
   const card = await hosts.request('update-hosts prod --security');
-  expect(card.text).toMatch(
-    /Expected to reboot: m1 and m2\. No other host reboots\..*left out on m1, m2 and m3: ceph-common/s,
-  );
+  expect(card.text).toMatch(/Only m1 and m2 may reboot\..*left out on all 3 hosts: ceph-common/s);
   expect(hosts.listHosts('apt-started')).toEqual([]);
 
   await hosts.approve();
@@ -31,7 +29,7 @@ test('one approval updates all hosts, and reboots only those on which that is du
   expect(hosts.getPackages('m2').runningKernel).toBe('6.8.0-83-generic');
   expect(hosts.listStaging()).toEqual([]);
   expect(card.text).toMatch(
-    /m3: 2 packages installed, no reboot was due.*sudoers\.dpkg-dist.*Still pending.*ceph-common/s,
+    /m3: 2 packages installed, no reboot was due.*sudoers\.dpkg-dist.*left out on all 3 hosts: ceph-common.*Still pending.*qemu/s,
   );
   expect(card.text).toMatch(/m1 rebooted for replaced files that ssh had loaded\. m2 rebooted for kernel 6\.8\.0-83/);
 });
@@ -95,7 +93,7 @@ test('a mirror that has moved on, and packages that were updated or held meanwhi
   expect(await hosts.readState()).toBe('succeeded');
   expect([installed.curl.version, installed.sudo.version]).toEqual(['8.5.0-3', '1.9.16-1']);
   expect(card.text).toMatch(
-    /1 package installed.*up to date on m2: sudo.*not installed: tzdata.*pending on m2: curl and tzdata/s,
+    /1 package installed.*up to date on m2: sudo.*not installed: tzdata.*on m2: curl \(not in the approved plan.*pending on m2: tzdata/s,
   );
 });
 
