@@ -54,7 +54,7 @@ groups:
 
       - alert: LockstepUpdatesUnknown
         # Without current package lists, no security update would raise the alert above.
-        expr: max by (instance, cluster, member) (lockstep_pending_updates_unknown{reason=~"no-lists|stale-lists|read-failed|program-outdated"}) and on (instance, cluster) lockstep_watch_period_seconds > 0
+        expr: max by (instance, cluster, member) (lockstep_pending_updates_unknown{reason=~"no-lists|stale-lists|read-failed|program-outdated|unfinished"}) and on (instance, cluster) lockstep_watch_period_seconds > 0
         for: 6h
         labels: {severity: warning}
         annotations:

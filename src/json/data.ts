@@ -316,7 +316,7 @@ const hostUpdates = z
       failedSources: names.describe('The sources that could not be fetched, so their updates are unknown.'),
       hasSecuritySource: z
         .boolean()
-        .describe('If false, apt has no security suite, so security updates may be missing.'),
+        .describe('If false, apt lacks the security suite of the distribution, so security updates may be missing.'),
     }),
   )
   .meta({ id: 'HostUpdates', description: 'The packages that the approval of update-hosts covers.' });

@@ -91,6 +91,7 @@ export const TOPICS: readonly Topic[] = [
   topic('runs', 'approval approvals approve approved scheduled progress run runs recovery'),
   topic('status', 'update updates updated updating patch patches patched patching unpatched outdated'),
   topic('status', 'up', 'date'),
+  topic('status', 'need needs due', 'reboot reboots rebooting'),
   topic('runs', 'pending waiting'),
   topic('watch list', 'muted monitored watched watching monitoring'),
   topic('logs', 'log logs journal'),

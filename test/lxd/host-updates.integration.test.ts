@@ -172,12 +172,13 @@ describe.skipIf(!hasProgram('apt-get'))('staging host updates', () => {
   test.each([
     ['unsupported-system', (member) => member.root.put('etc/os-release', 'ID="rocky"\nID_LIKE="rhel"\n')],
     ['apt-update', (member) => member.root.remove('repository/dists')],
-    ['apt-update', (member) => member.root.put('etc/apt/sources.list.d/typo.list', 'deb nonsense\n')],
+    ['apt', (member) => member.root.put('etc/apt/sources.list.d/typo.list', 'deb nonsense\n')],
     [
       'usr-full',
       (member) => member.offer({ name: 'libssl3', version: '1:4', fields: { 'Installed-Size': '9000000000' } }),
     ],
-    ['no-security-source', (member) => member.root.remove('etc/apt/sources.list.d')],
+    ['no-security-source', (member) => member.must('rm -r etc/apt/sources.list.d repository')],
+    ['disk-low', (member) => member.root.standIn('du', '#!/bin/sh\necho 9000000000000\n')],
     [
       'dpkg-unfinished',
       (member) => member.must(`! dpkg -i ${member.offer({ name: 'zfs', version: '2', scripts: { postinst: FAIL } })}`),

@@ -6,6 +6,7 @@ import { formatCallWords } from '../../src/lxd/call.ts';
 import { parseFrame } from '../../src/lxd/parse/frame.ts';
 import { parseHostUpdates } from '../../src/lxd/parse/pending-updates.ts';
 import { installProgram } from '../support/member/installed-program.ts';
+import { publishSuite, writeSources } from '../support/member/apt-archive.ts';
 import { AptMember } from '../support/member/apt-member.ts';
 import { probe } from '../support/member/probe.ts';
 import { hasProgram } from '../support/runner/programs.ts';
@@ -125,6 +126,21 @@ describe.skipIf(!hasProgram('apt-get'))('pending updates', () => {
     updateLists(member);
     member.must(command);
     expect(read(member).apt).toMatchObject({ kind: 'listed', lists: [] });
+  });
+
+  test.each([
+    ['corp-security', 'Corp', false],
+    ['corp-security', 'Debian', true],
+    ['trixie-security', 'Corp', true],
+  ])("have the dates of %s from %s only if that is the distribution's", (name, Origin, isOwn) => {
+    const member = new AptMember('6.0.4');
+    member.root.put('etc/os-release', 'ID=debian\nVERSION_CODENAME=trixie\n');
+    const { record } = member.build({ name: 'agent', version: '1' });
+    publishSuite(member, { site: 'corp', name, release: { Origin }, indexes: { amd64: [record] } });
+    writeSources(member, 'corp.list', 'corp', [[name]]);
+    member.must('apt-get update');
+    expect(read(member).apt.lists).toHaveLength(isOwn ? 1 : 0);
+    expect(member.stage({ isPreview: true }).hasSecuritySource).toBe(isOwn);
   });
 
   test.each([

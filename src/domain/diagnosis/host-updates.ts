@@ -26,6 +26,7 @@ export const UNKNOWN_UPDATES_REASONS = [
   'read-failed',
   'no-lists',
   'stale-lists',
+  'unfinished',
 ] as const;
 type UnknownUpdatesReason = (typeof UNKNOWN_UPDATES_REASONS)[number];
 
@@ -36,7 +37,11 @@ export interface UpdateCount {
 }
 
 export type UnknownUpdates =
-  | { readonly kind: 'unknown'; readonly reason: Exclude<UnknownUpdatesReason, 'read-failed' | 'stale-lists'> }
+  | {
+      readonly kind: 'unknown';
+      readonly reason: Exclude<UnknownUpdatesReason, 'read-failed' | 'stale-lists' | 'unfinished'>;
+    }
+  | { readonly kind: 'unknown'; readonly reason: 'unfinished'; readonly packages: readonly string[] }
   | { readonly kind: 'unknown'; readonly reason: 'read-failed'; readonly error: string }
   | { readonly kind: 'unknown'; readonly reason: 'stale-lists'; readonly listsDate: number };
 
@@ -85,6 +90,10 @@ function assessPending({ facts, at }: MemberObservation, reading: HostUpdatesRea
   if (facts === null) return { kind: 'unknown', reason: 'unreachable' };
   if (facts.aptStamp === null) return { kind: 'unknown', reason: 'no-apt' };
   if (facts.program?.isCurrent === false) return { kind: 'unknown', reason: 'program-outdated' };
+  // apt counts a package as installed as soon as it is unpacked.
+  const unfinished = facts.unfinishedPackages?.isBusy === false ? facts.unfinishedPackages.packages : [];
+  if (unfinished.length > 0)
+    return { kind: 'unknown', reason: 'unfinished', packages: unfinished.map(({ name }) => name) };
   if (facts.aptStamp === undefined || reading?.apt?.stamp !== facts.aptStamp)
     return { kind: 'unknown', reason: 'not-read' };
   const { answer } = reading.apt;

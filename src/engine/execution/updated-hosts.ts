@@ -15,7 +15,7 @@ import {
 } from '../../domain/run/way-back.ts';
 import type { RunEvent } from '../../domain/timeline/event-payloads.ts';
 import { buildPlannerContext } from '../../procedures/shared/planner-context.ts';
-import { listNotablePackages } from '../../procedures/update-hosts/package-messages.ts';
+import { listNotablePackages } from '../../procedures/update-hosts/notable-messages.ts';
 import { buildPlanInput, type RunSnapshot } from '../reprobe.ts';
 import type { RunContext } from '../run-context.ts';
 

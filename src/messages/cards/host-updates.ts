@@ -4,7 +4,9 @@ import { groupBy } from '../../domain/common/group-by.ts';
 import type { MemberName } from '../../domain/common/ids.ts';
 import type { HostUpdates, UnknownUpdates, UpdateCount } from '../../domain/diagnosis/host-updates.ts';
 import type { PendingPackage, UpdateScope } from '../../domain/observation/host-updates.ts';
+import { DAY_MS } from '../../domain/time/units.ts';
 import { listMissingFixes } from '../../procedures/update-hosts/missing-messages.ts';
+import { sortByNotability } from '../../procedures/update-hosts/notable-messages.ts';
 import { joinSentences, listTruncated, quoteOutput } from '../../text/grammar.ts';
 import { UPDATE_PROGRAM_COMMAND } from '../../text/member-program.ts';
 import { formatElapsed } from '../../text/time.ts';
@@ -62,9 +64,11 @@ function formatUnknown(unknown: UnknownUpdates, now: number): string {
     case 'read-failed':
       return `the reading failed with ${quoteOutput(unknown.error)}. Run "apt-get -s upgrade" there.`;
     case 'no-lists':
-      return 'apt has no package lists of a security suite. Run "apt-get update" there, and check its sources.';
+      return 'apt has no package lists of the distribution\'s security suite. Run "apt-get update" there, and check its sources.';
     case 'stale-lists':
       return `the package lists are ${formatElapsed(now - unknown.listsDate)} old. Run "apt-get update" there.`;
+    case 'unfinished':
+      return `dpkg has not finished installing ${listTruncated(unknown.packages)}. Run "dpkg --configure -a" there.`;
     default:
       return assertNever(unknown);
   }
@@ -90,7 +94,7 @@ function listPendingLines(cluster: string, hosts: readonly HostUpdates[]): reado
   const counts = listCounts(hosts, 'host');
   if (counts.length === 0) return [];
   const fixes = listFixes(hosts).flatMap(({ missing }) => missing.filter(({ obstacle }) => obstacle === null));
-  const names = [...new Set(fixes.map(({ name }) => name))].toSorted();
+  const names = sortByNotability([...new Set(fixes.map(({ name }) => name))]);
   const text = joinSentences(
     `Pending updates: ${formatCounts(counts)}.`,
     names.length === 0 ? null : `Security: ${listTruncated(names)}.`,
@@ -122,6 +126,12 @@ export function listKernelLines(hosts: readonly HostUpdates[]): readonly Updates
   return behind.length === 0 ? [] : [{ text: formatUnusedKernels(behind) }];
 }
 
+/** A fix that was published since is not in the hosts' own lists. */
+function formatListsAge(hosts: readonly HostUpdates[], now: number): string {
+  const ageMs = now - Math.min(...hosts.flatMap(({ pending }) => (pending.kind === 'known' ? pending.listsDate : [])));
+  return ageMs >= 2 * DAY_MS ? `, by package lists that are ${formatElapsed(ageMs)} old` : '';
+}
+
 export function listUpdatesLines(
   cluster: string,
   hosts: readonly HostUpdates[],
@@ -130,8 +140,10 @@ export function listUpdatesLines(
 ): readonly UpdatesLine[] {
   const counted = [...listKernelLines(hosts), ...listPendingLines(cluster, hosts), ...listLeftOutLines(hosts, product)];
   const known = hosts.filter(({ pending }) => pending.kind === 'known');
-  const none = `No pending updates${known.length === hosts.length ? '' : ` on ${formatMembers(known)}`}.`;
-  const unknownLines = groupBy(listUnknown(hosts), ({ unknown }) => unknown.reason).flatMap((group) => {
+  const none = `No pending updates${known.length === hosts.length ? '' : ` on ${formatMembers(known)}`}${formatListsAge(known, now)}.`;
+  const unknownLines = groupBy(listUnknown(hosts), ({ unknown }) =>
+    unknown.reason === 'unfinished' ? unknown.packages.join() : unknown.reason,
+  ).flatMap((group) => {
     const reason = group[0] && formatUnknown(group[0].unknown, now);
     return reason === undefined ? [] : [{ text: `Pending updates are unknown on ${formatMembers(group)}: ${reason}` }];
   });

@@ -17,7 +17,7 @@ import {
   getMemberDowntime,
 } from '../../domain/incident/swimlanes.ts';
 import { getStepTraits } from '../../domain/run/step-traits.ts';
-import { getStepKind } from '../../domain/run/steps.ts';
+import { getStepKind, isSkipped } from '../../domain/run/steps.ts';
 import type { ReportSubject } from '../../domain/incident/report-subject.ts';
 import {
   formatTimestamp,
@@ -122,7 +122,7 @@ const UNMEASURED_RESTARTS =
   "The run restarted the members' daemons between two probes, so no probe saw their downtime.";
 
 function listRestartedMembers({ run }: ReportSubject): ReadonlySet<string> {
-  const done = run?.steps.filter(({ state }) => state === 'done') ?? [];
+  const done = run?.steps.filter((step) => step.state === 'done' && !isSkipped(step)) ?? [];
   return new Set(done.filter((step) => getStepTraits(getStepKind(step)).stopsDaemon).map(({ member }) => member));
 }
 

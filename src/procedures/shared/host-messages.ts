@@ -39,7 +39,7 @@ export function describeReboots(
       isConditional(planned)
         ? formatConditionalInstances(details)
         : `${formatStopCount(plan, options)}${formatInstances(details)}`,
-      formatLaterInstances(plan),
+      details.hosts.length === 0 ? null : formatLaterInstances(plan),
     ),
     rollback: `None. If a host is not back after ${formatDuration(details.returnTimeoutS * 1000)}, the run pauses.`,
     warnings: [

@@ -11,12 +11,12 @@ import { describeReboots, formatEvacuatedHosts, formatRebootForecast } from '../
 import { formatHostStageTitle } from '../shared/messages.ts';
 import { formatHosts, groupHosts } from './host-groups.ts';
 import { listMissingFixes, listSourceWarnings } from './missing-messages.ts';
+import { listNotable } from './notable-messages.ts';
 import {
   formatCounts,
   formatPackageFile,
   listLeftOutReasons,
   listLeftOutWarnings,
-  listNotable,
   listPackageParagraphs,
 } from './package-messages.ts';
 

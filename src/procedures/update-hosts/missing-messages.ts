@@ -4,12 +4,13 @@ import type { UpdateObstacle } from '../../domain/observation/host-updates.ts';
 import type { HostUpdates, LeftOutPackage } from '../../domain/plan/operations/host-updates.ts';
 import { inflect, listTruncated } from '../../text/grammar.ts';
 import { formatHosts, groupHosts } from './host-groups.ts';
+import { sortByNotability } from './notable-messages.ts';
 
 /** `unplanned`: nothing keeps it back, but it was not among the approved packages. */
 type Reason = UpdateObstacle | LeftOutPackage['reason'] | 'unplanned';
 
 const REASONS: Readonly<Record<Reason, string>> = {
-  pin: 'kept back by an apt pin or by APT::Default-Release',
+  pin: 'kept back by a pin or APT::Default-Release, as "apt-cache policy" shows',
   hold: 'on hold until "apt-mark unhold"',
   dependency: 'would remove a package, or needs one that is kept back',
   'no-metapackage': 'the metapackage that pulls in new kernels is not installed',
@@ -50,10 +51,10 @@ export function listMissing(hosts: readonly HostPackages[], formatList = listTru
         names: missing.filter((each) => formatMissingReason(each) === reason).map(({ name }) => name),
       }))
       .filter(({ names }) => names.length > 0);
-    const groups = groupHosts(affected, ({ names }) => formatList(names));
+    const groups = groupHosts(affected, ({ names }) => formatList(sortByNotability(names)));
     if (groups.length <= MAX_VARIANTS || formatList !== listTruncated)
       return groups.map(({ members, text }) => `on ${formatHosts(members, hosts, formatList)}: ${text} (${reason})`);
-    const all = [...new Set(affected.flatMap(({ names }) => names))].toSorted();
+    const all = sortByNotability([...new Set(affected.flatMap(({ names }) => names))]);
     return `on ${formatHosts(memberNames(affected).toSorted(), hosts)}: some of ${formatList(all)} (${reason})`;
   });
 }
@@ -73,12 +74,12 @@ export function listSourceWarnings(
   const unsecured = memberNames(hosts.filter(({ hasSecuritySource }) => !hasSecuritySource));
   const failed = hosts.filter(({ failedSources = [] }) => failedSources.length > 0);
   const formatFailure = ({ failedSources = [] }: (typeof hosts)[number]): string =>
-    `${listTruncated(failedSources)}, so ${inflect(failedSources.length, 'its', 'their')} updates are unknown`;
+    `${listTruncated(failedSources)}, so the updates from ${inflect(failedSources.length, 'that source', 'those sources')} are unknown`;
   return [
     ...(unsecured.length === 0
       ? []
       : [
-          `apt on ${listTruncated(unsecured)} has no security suite among its sources, so security updates may be missing.`,
+          `apt on ${listTruncated(unsecured)} does not have its distribution's security suite among its sources, so security updates may be missing.`,
         ]),
     ...groupHosts(failed, formatFailure).map(
       ({ members, text }) => `apt on ${listTruncated(members)} could not fetch ${text}.`,

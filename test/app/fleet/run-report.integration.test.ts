@@ -39,6 +39,14 @@ test('a host update has its packages, its instances and what is left, behind a b
   expect(answers.map(({ file }) => file)).toContainEqual(expect.stringContaining('<h1>prod: 2 hosts updated'));
 });
 
+test('a host update without a reboot claims no restart of a daemon', async () => {
+  const hosts = await startHosts(UPDATES.withoutReboot);
+  await hosts.request('update-hosts prod');
+  await hosts.approve(4);
+  expect(await hosts.readState()).toBe('succeeded');
+  expect(await hosts.team.readReport(await findNewestRun(hosts.team))).not.toMatch(/restarted the members/);
+});
+
 test('a scheduled reboot has neither an earlier outage nor an instance that was stopped before it', async () => {
   const team = await startTeam('prod');
   const site = team.sites.prod;

@@ -115,7 +115,7 @@ describe('status', () => {
       updates: { held: { security: 1 } },
       securityUpdates: [{ name: 'sudo', obstacle: 'pin' }],
     });
-    expect(text).toMatch(/left out on m1: sudo \(kept back by an apt pin/);
+    expect(text).toMatch(/left out on m1: sudo \(kept back by a pin/);
     expect(text).not.toContain('No pending updates');
   });
 
@@ -160,6 +160,10 @@ describe('status', () => {
   test('says that there are none only of the hosts that have shown it', async () => {
     expect((await setUp().status()).text).toContain('No pending updates.');
     expect((await setUp({ apt: listed([], []) }).status()).text).toContain('No pending updates on m2 and m3.');
+    const older = listed([], [{ date: NOW - 3 * DAY_MS, validUntil: null }]);
+    expect((await setUp({ apt: older }).status()).text).toContain(
+      'No pending updates, by package lists that are 3 d old.',
+    );
   });
 
   test.each([
@@ -169,6 +173,11 @@ describe('status', () => {
     ['read-failed', { apt: { kind: 'failed', text: 'E: Malformed entry' } }, 'E: Malformed entry'],
     ['no-apt', { facts: { aptStamp: null } }, 'only from apt'],
     ['program-outdated', { facts: { program: { ...PROGRAM, isCurrent: false } } }, 'lockstep update-program'],
+    [
+      'unfinished',
+      { facts: { unfinishedPackages: { packages: [{ name: 'agent' }], isBusy: false } } },
+      'installing agent',
+    ],
     ['not-read', { facts: { overload: 'load 40' } }, 'not been read'],
     ['not-read', { facts: { unfinishedPackages: { packages: [], isBusy: true } } }, 'not been read'],
   ])('gives the reason %s instead of a count (%#)', async (reason, host, advice) => {

@@ -3,8 +3,7 @@
 #
 #   services-only=yes  leave out the updates
 #
-# The part `apt` has the records of lib/pending-updates.sh, and `lists DATE;VALID_UNTIL` for each security suite that has
-# package lists.
+# The part `apt` has the records of lib/pending-updates.sh.
 . lib/outdated-services.sh
 . lib/pending-updates.sh
 . probe/frame.sh
@@ -28,23 +27,6 @@ run_pending_updates() {
     [ "$(first_line "$parts_dir/apt.rc")" = 0 ] || : >"$parts_dir/apt"
   fi
   print_frame
-}
-
-# Without lists, apt reports neither updates nor an error. The files of a source that was removed do not count.
-# shellcheck disable=SC2016,SC2086 # apt expands its own format, and the options are split on purpose.
-print_security_lists() {
-  targets=$(apt-get $query_options indextargets --no-release-info --format '$(RELEASE) $(FILENAME)' \
-    'Created-By: Packages') || return 1
-  printf '%s\n' "$targets" | while read -r suite list_file; do
-    case $suite in *-security) set -- "$list_file"* ;; *) continue ;; esac
-    [ -e "$1" ] || continue
-    for release_file in "${list_file%_"$suite"_*}_${suite}_InRelease" "${list_file%_"$suite"_*}_${suite}_Release"; do
-      [ ! -f "$release_file" ] || awk '
-        sub(/^Date: */, "") { date = $0 }
-        sub(/^Valid-Until: */, "") { valid_until = $0 }
-        END { print "lists " date ";" valid_until }' "$release_file"
-    done
-  done | sort -u
 }
 
 # Without a cache, each call of apt parses all lists again. The host's own cache must not be written.

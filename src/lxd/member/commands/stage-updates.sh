@@ -41,13 +41,15 @@ open_staging_dir() {
 
 # The host's own lists are copied first, so that apt downloads only what has changed.
 update_private_lists() {
+  lists_kib=$(du -sk "$ROOT/var/lib/apt/lists" 2>/dev/null | cut -f 1)
+  require_staging_space "$APT_DIR" "$((${lists_kib:-0} * 1024 + UPDATES_RESERVE_BYTES))" /var/cache
   for entry in etc/apt/sources.list etc/apt/sources.list.d var/lib/apt/lists; do
     [ ! -e "$ROOT/$entry" ] || cp -RLp "$ROOT/$entry" "$APT_DIR" || failed reason=write
   done
+  indexes=$(print_indexes 2>"$APT_LOG") || fail_with_apt_error apt
+  [ -z "$is_security_only" ] || echo "$indexes" | has_security_index || refused reason=no-security-source
   fetch_lists || fail_with_apt_error apt-update
-  # shellcheck disable=SC2086 # The options are split on purpose.
-  security_sources=$(apt-cache $APT_OPTIONS policy | grep -cE '^ *-?[0-9]+ [^ ]+ [^ ]*-security(/| )')
-  [ -z "$is_security_only" ] || [ "$security_sources" != 0 ] || refused reason=no-security-source
+  security_sources=$(print_security_lists | wc -l)
 }
 
 # Prints the allowed updates that are, or follow, a version in a security suite.

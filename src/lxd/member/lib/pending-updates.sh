@@ -8,6 +8,7 @@
 #   held NAME
 #   cluster NAME
 #   unoffered NAME                          a newer kernel that no metapackage pulls in, oldest first
+#   lists DATE;VALID_UNTIL                  a security suite of the distribution has package lists
 #
 # The traits are `candidate`, `phased`, `security`, and `unfetched` if only sources that have failed offer the version.
 
@@ -27,6 +28,25 @@ parse_installations() {
 
 # The functions below need $query_options for apt, and the directory $query_dir. Its file `unfetched` has the indexes
 # that could not be fetched, as apt describes them.
+
+# Without lists, apt reports neither updates nor an error. Another suite proves nothing about the distribution's fixes, so
+# it needs the release's name or the distribution's origin. The files of a source that was removed do not count.
+# shellcheck disable=SC2016,SC2086 # apt expands its own format, and the options are split on purpose.
+print_security_lists() {
+  targets=$(apt-get $query_options indextargets --no-release-info --format '$(RELEASE) $(FILENAME)' \
+    'Created-By: Packages') || return 1
+  codename=$(sed -n 's/^VERSION_CODENAME=//p' "$ROOT/etc/os-release" 2>/dev/null | tr -cd '[:lower:]')
+  printf '%s\n' "$targets" | while read -r suite list_file; do
+    case $suite in *-security) set -- "$list_file"* ;; *) continue ;; esac
+    [ -e "$1" ] || continue
+    cat "${list_file%_"$suite"_*}_${suite}_InRelease" "${list_file%_"$suite"_*}_${suite}_Release" 2>/dev/null |
+      awk -v suite="$suite" -v names="^((old)*stable|testing|${codename:-stable})-" '
+        /^Origin: *(Debian|Ubuntu)$/ { is_own = 1 }
+        sub(/^Date: */, "") { date = $0 }
+        sub(/^Valid-Until: */, "") { valid_until = $0 }
+        END { if (is_own || suite ~ names) print "lists " date ";" valid_until }'
+  done | sort -u
+}
 
 # print_installations EXCLUSIONS APT_ARGUMENT...: simulates a command, with the pins in that file before the host's own.
 # A pin can ask for a downgrade, which apt refuses to simulate on a host that sets Assume-Yes.
