@@ -138,7 +138,7 @@ function readVersions(member) {
   );
 }
 
-const listFixes = (entries) =>
+const listFixes = (entries: readonly { name: string; isSecurity: boolean }[]) =>
   [...new Set(entries.filter(({ isSecurity }) => isSecurity).map(({ name }) => name))].toSorted();
 
 function checkStory(story) {
