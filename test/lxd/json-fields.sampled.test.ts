@@ -194,6 +194,28 @@ const READERS: [string, string, Record<string, unknown>, string][] = [
     'running',
   ],
   [
+    'lib/instance-readings.sh',
+    "instance_path=/vm1 instance_query= instance_key=vm1; print_instance_reading | sed 's/^config vm1 [0-9]*/config/'",
+    {
+      vm1: sync({
+        status_code: 103,
+        type: 'virtual-machine',
+        config: { 'volatile.uuid': ID },
+        expanded_devices: new Map(),
+      }),
+      state: sync({
+        pid: 7,
+        processes: 3,
+        network: new Map([['eth0', { hwaddr: 'aa', host_name: 'tap0', addresses: [] }]]),
+      }),
+    },
+    [
+      `config {"status_code":103,"type":"virtual-machine","volatile.uuid":"${ID}"}`,
+      'interface vm1 {"hwaddr":"aa","host_name":"tap0","addresses":[]}',
+      'state vm1 {"pid":7,"processes":3}',
+    ].join('\n'),
+  ],
+  [
     'steps/reload.sh',
     'require_leader && echo leads',
     { '1.0': sync(SERVER), sql: sql(['state:0']), '%6D%31': sync({ roles: ['database', 'database-leader'] }) },

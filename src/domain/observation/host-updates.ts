@@ -1,8 +1,7 @@
 /** What Lockstep has read about a host's pending updates. A reading outlasts the probe, because it is expensive. */
 
 /** `update-hosts` installs only those of the scope `host`. `held` has all that apt itself keeps back. */
-export const UPDATE_SCOPES = ['host', 'cluster', 'held'] as const;
-export type UpdateScope = (typeof UPDATE_SCOPES)[number];
+export type UpdateScope = 'host' | 'cluster' | 'held';
 
 /** Public names of why `update-hosts` does not install an update. `docs/monitoring.md` explains each. */
 export const UPDATE_OBSTACLES = [
