@@ -1,5 +1,5 @@
 /**
- * Measures the CPU time that monitoring's probes cost a real member, and compares it with the probe of 0.7.0 on the same
+ * Measures the CPU time that monitoring's probes cost a real member, and compares it with the probe of 0.8.0 on the same
  * members. The time is that of the members' cgroups, so it includes sshd, sudo, snapd and the daemon. It is averaged over
  * the members, because the leader answers the queries of all.
  */
@@ -20,7 +20,7 @@ import { runProcess } from './baselines.ts';
 import { formatRatio, measureInTurns, printComparison } from './stats.ts';
 
 const MAX_RATIO = 1.05;
-const RELEASE_COMMIT = '948eade2';
+const RELEASE_COMMIT = '9431b4a7';
 /** What monitoring asks in four probes at the default interval of 60 s. */
 const CYCLE = [
   { skipsLinkTests: false, measuresPools: false },
@@ -57,11 +57,11 @@ async function compareOn(packaging: 'snap' | 'incus', releaseRoot: string, round
   try {
     const config = await setUpAccess(lab, 'restricted');
     const tested = await loadVersion(lab, config, 'this version', ROOT);
-    const released = await loadVersion(lab, config, '0.7.0', releaseRoot);
+    const released = await loadVersion(lab, config, '0.8.0', releaseRoot);
     const getSeries = await measureInTurns([tested, released], rounds, () => readMeanCpuMs(lab) / CYCLE.length);
     await Promise.all([tested.close(), released.close()]);
     const title = `CPU time of one probe per member: ${packaging}, restricted access, open connections, ${rounds} rounds`;
-    const ratio = formatRatio('this version / 0.7.0', getSeries(tested), getSeries(released), MAX_RATIO);
+    const ratio = formatRatio('this version / 0.8.0', getSeries(tested), getSeries(released), MAX_RATIO);
     return printComparison(title, [tested, released].map(getSeries), [ratio]);
   } finally {
     await lab.down();
