@@ -1,5 +1,6 @@
 # Lists the installed packages. It answers in the probe's output format and changes nothing. The part `packages` has a line
 # `NAME VERSION` for each. As in apt's output, only a package of a foreign architecture has that in its name.
+. lib/pending-updates.sh
 . probe/frame.sh
 
 define_installed_packages() {
@@ -14,9 +15,6 @@ run_installed_packages() {
   print_frame
 }
 
-# shellcheck disable=SC2016 # dpkg-query expands its own format.
 print_installed_packages() {
-  dpkg-query -W -f '${Package} ${Architecture} ${Version} ${db:Status-Status}\n' >"$parts_dir/dpkg" || return 1
-  awk -v native="$(dpkg --print-architecture)" '$4 != "not-installed" && $4 != "config-files" {
-    print ($2 == native || $2 == "all" ? $1 : $1 ":" $2), $3 }' "$parts_dir/dpkg"
+  print_package_rows >"$parts_dir/dpkg" && cut -d ' ' -f 1,4 "$parts_dir/dpkg"
 }

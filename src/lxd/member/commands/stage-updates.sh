@@ -106,7 +106,7 @@ describe_selected() {
 
 # Writes how many bytes dpkg needs: what the packages grow by, and the old copy of the one that it is replacing.
 write_unpack_size() {
-  echo "$records" | awk 'FILENAME != "-" { before[$1] = $4; next }
+  echo "$records" | awk 'FILENAME != "-" { before[$1] = $5; next }
     $6 > before[$1] { growth += $6 - before[$1] }
     before[$1] > largest { largest = before[$1] }
     END { printf "%.0f\n", (growth + largest) * 1024 }' "$APT_DIR/installed" - >"$APT_DIR/unpack-bytes" || failed reason=write

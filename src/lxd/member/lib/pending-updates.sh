@@ -93,13 +93,13 @@ print_versions() {
     END { flush() }' "$query_dir/unfetched" "$query_dir/policy"
 }
 
-# Prints NAME WANT SOURCE KIB for each installed package.
+# Prints NAME WANT SOURCE VERSION KIB for each installed package.
 # shellcheck disable=SC2016 # dpkg-query expands its own format.
 print_package_rows() {
   dpkg_rows=$(dpkg-query -W -f \
-    '${Package} ${Architecture} ${db:Status-Status} ${db:Status-Want} ${source:Package} ${Installed-Size}\n') || return 1
+    '${Package} ${Architecture} ${db:Status-Status} ${db:Status-Want} ${source:Package} ${Version} ${Installed-Size}\n') || return 1
   printf '%s\n' "$dpkg_rows" | awk -v native="$(dpkg --print-architecture)" '$3 != "not-installed" && $3 != "config-files" {
-    print ($2 == native || $2 == "all" ? $1 : $1 ":" $2), $4, $5, $6 }'
+    print ($2 == native || $2 == "all" ? $1 : $1 ":" $2), $4, $5, $6, $7 }'
 }
 
 # A kernel's fix is a package of another name, which only a metapackage makes an update. Without one, this prints the
