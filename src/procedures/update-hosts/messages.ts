@@ -35,7 +35,10 @@ export const UPDATE_HOSTS_MESSAGES: ProcedureMessages<'update-hosts'> = {
       ...reboots,
       action: formatAction(details),
       rollback: 'None. The first failure pauses the run.',
-      warnings: [...listLeftOutWarnings(updates, getPackaging(plan).product), ...reboots.warnings],
+      warnings: [
+        ...listLeftOutWarnings(updates, getPackaging(plan).product, { hasDetails: true }),
+        ...reboots.warnings,
+      ],
       details: [...listPackageParagraphs(updates), ...listLeftOutReasons(updates), HOW_INSTALLED, ...reboots.details],
     };
   },
@@ -63,8 +66,7 @@ export const UPDATE_HOSTS_REFUSALS: RefusalMessages<'no-updates'> = {
     const what = `${isSecurityOnly ? 'security ' : ''}updates ${isComplete ? 'to install' : 'that update-hosts can install'}`;
     return joinSentences(
       `There are no ${what} on ${listTruncated(memberNames(updates))}, and no reboot is known to be due.`,
-      ...listLeftOutWarnings(updates, pkg.product),
-      ...listLeftOutReasons(updates),
+      ...listLeftOutWarnings(updates, pkg.product, { hasDetails: false }),
     );
   },
 };

@@ -23,8 +23,12 @@ export function formatCounts(updates: readonly HostUpdates[]): string {
   return `${Math.min(...counts)} to ${Math.max(...counts)} packages (up to ${security} security) on each of ${updates.length} members`;
 }
 
-/** Each security update has its hosts and its reason. The other packages are only named or counted. */
-export function listLeftOutWarnings(updates: readonly HostUpdates[], product: string): readonly string[] {
+/** Each security update has its hosts and its reason. So have the others on a card without Details. */
+export function listLeftOutWarnings(
+  updates: readonly HostUpdates[],
+  product: string,
+  { hasDetails }: { readonly hasDetails: boolean },
+): readonly string[] {
   const installed = new Set(updates.flatMap(({ packages }) => packages.map(({ name }) => name)));
   const all = updates.flatMap(({ member, leftOut }) =>
     leftOut.map((each) => ({ ...each, label: installed.has(each.name) ? `${each.name} on ${member}` : each.name })),
@@ -33,7 +37,10 @@ export function listLeftOutWarnings(updates: readonly HostUpdates[], product: st
     ...new Set(all.filter(matches).map(({ label }) => label)),
   ];
   const excluded = listNames(({ reason }) => reason === 'not-security').length;
-  const others = [...listNames(isOtherKeptBack), ...(excluded === 0 ? [] : [plural(excluded, 'non-security update')])];
+  const others = [
+    ...(hasDetails ? listNames(isOtherKeptBack) : []),
+    ...(excluded === 0 ? [] : [plural(excluded, 'non-security update')]),
+  ];
   const rest = joinSentences(
     others.length === 0 ? null : `Left out: ${listTruncated(others)}.`,
     all.some(({ name }) => /^(?:incus|lxd)(?:-|$)/.test(name)) ? `Use "upgrade" for ${product}.` : null,
@@ -41,6 +48,7 @@ export function listLeftOutWarnings(updates: readonly HostUpdates[], product: st
   return [
     ...listMissingFixes(updates.map(({ member, leftOut }) => ({ member, missing: leftOut }))),
     ...listSourceWarnings(updates),
+    ...(hasDetails ? [] : listLeftOutReasons(updates)),
     ...(rest === '' ? [] : [rest]),
   ];
 }

@@ -139,6 +139,12 @@ describe('a request is refused', () => {
     expect(await hosts.readState()).toBeUndefined();
   });
 
+  test('with each left-out package named once', async () => {
+    const hosts = await startHosts(UPDATES.leftOut);
+    const { summary } = await hosts.request('update-hosts prod');
+    expect(summary.match(/qemu-block-extra.{0,8}/g)).toEqual(['qemu-block-extra (needs ']);
+  });
+
   test("with each member's reason", async () => {
     const hosts = await startHosts(UPDATES.library);
     for (const name of ['m1', 'm2']) hosts.site.member(name).faults.store = 'refuses';
