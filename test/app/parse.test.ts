@@ -72,6 +72,13 @@ describe('a valid line', () => {
     ['recover prod --reason="it\'s late"', "it's late"],
     ['recover prod --reason "$(reboot); rm -rf / | `id` > /x"', '$(reboot); rm -rf / | `id` > /x'],
     ['recover prod --reason "--dry-run"', '--dry-run'],
+    ['recover prod --reason "a “quick” loop"', 'a “quick” loop'],
+    ['recover prod --reason “a “quick”, “safe” loop”', 'a “quick”, “safe” loop'],
+    ['recover prod --reason ""quick" and ("safe") --dry-run"', '"quick" and ("safe") --dry-run'],
+    ['recover prod --reason „ein „schneller“ Lauf“', 'ein „schneller“ Lauf'],
+    ["recover prod --reason 'a 'quick' loop'", "a 'quick' loop"],
+    ['recover prod --reason "the 19" rack" --strategy "sql-live"', 'the 19" rack'],
+    ['recover prod --reason "an "open quote" --strategy "sql-live"', 'an "open quote'],
   ])('accepts every kind of quotation mark: %s', (line, reason) => {
     expect(read(line).values).toMatchObject({ reason, 'dry-run': false });
   });

@@ -27,6 +27,9 @@ export interface Token {
 const DOUBLE = '"\u201c\u201d\u201e\u201f\u00ab\u00bb';
 const SINGLE = "'\u2018\u2019\u201a\u201b";
 const SPACE = /[\s\u00a0\u2007\u202f]/;
+const BEFORE_QUOTATION = /[\s([=]/;
+/** The next double quote ends a word too, before any option, as after the 19 in `"the 19" rack"`. */
+const STRAY_QUOTE = new RegExp(String.raw`^(?:(?!\s[-\u2013\u2014]+\w)[^${DOUBLE}])*[^\s=${DOUBLE}][${DOUBLE}](?!\S)`);
 
 /** The limit also applies to the text that is entered for a button. */
 export function checkLineLength(text: string): Problem | null {
@@ -84,14 +87,21 @@ function getClosingQuotes(char: string): string | null {
 }
 
 /**
- * Finds the closing quote. A quote closes only at the end of a word, so that `'it's late'` and `"a "b" c"` are each one
- * token.
+ * Finds the closing quote. A quote closes only at the end of a word, so that `'it's late'` is one token. It skips the
+ * pairs in between, as in `"a “quick” loop"`. If those do not pair up, the first quote at the end of a word closes.
  */
 function findClosingQuote(text: string, open: number): number | null {
-  const closers = getClosingQuotes(text[open] ?? '') ?? '';
+  const quotes = getClosingQuotes(text[open] ?? '') ?? '';
+  let first: number | null = null;
+  let depth = 0;
   for (let at = open + 1; at < text.length; at += 1) {
-    const next = text[at + 1];
-    if (closers.includes(text[at] ?? ' ') && (next === undefined || SPACE.test(next))) return at;
+    if (!quotes.includes(text[at] ?? ' ')) continue;
+    const next = text[at + 1] ?? ' ';
+    const endsWord = SPACE.test(next);
+    if (endsWord) first ??= at;
+    if (endsWord && depth === 0 && !(quotes === DOUBLE && STRAY_QUOTE.test(text.slice(at + 1)))) return at;
+    if (!endsWord && (at === open + 1 || BEFORE_QUOTATION.test(text[at - 1] ?? ''))) depth += 1;
+    else if (depth > 0 && !/[\p{L}\d]/u.test(next)) depth -= 1;
   }
-  return null;
+  return first;
 }

@@ -112,11 +112,10 @@ function toOptionType(type: Param['type']): OptionTypes[string] {
 /** Returns a form that the chat parser reads as exactly this one word, or null if there is none. It has no escapes. */
 function quote(word: string): string | null {
   const isIntact = (form: string): boolean => {
-    const tokens = tokenize(form);
+    // A quote in the word must not pair up with one in a later argument.
+    const tokens = tokenize(`${form} --later x" x'`);
     // The service reports a line that is too long.
-    return (
-      !tokens.ok || (tokens.value.length === 1 && tokens.value[0]?.text === word && tokens.value[0].unclosed === null)
-    );
+    return !tokens.ok || (tokens.value[0]?.text === word && tokens.value[0].unclosed === null);
   };
   return [quoteIfNeeded(word), `"${word}"`, `'${word}'`].find(isIntact) ?? null;
 }

@@ -44,7 +44,7 @@ describe('the arguments of a shell command', () => {
   test.each([
     ['an empty member, which would mean all members', ['prod', '']],
     ['an empty time, which would mean now', ['prod', '--at=']],
-    ['a value that cannot be quoted', ['prod', `--reason=a" b' c`]],
+    ['a value that cannot be quoted', ['prod', `--reason=a" "b' 'c" -x' -y`]],
     ['an unknown option', ['prod', '--neded']],
     ['an invalid name', ['prod', '--as', 'a b']],
   ])('are refused with %s', (_what, args) => {
