@@ -125,6 +125,7 @@ describe('a credential is redacted before it is stored', () => {
     ]);
     expect(stored).toContain('use password: [redacted] there');
     expect(stored + JSON.stringify(messages)).not.toContain('hunter2');
+    expect(JSON.stringify(messages)).toContain('Lockstep removed what looks like a secret');
   }
 
   test.each([
@@ -134,6 +135,13 @@ describe('a credential is redacted before it is stored', () => {
     `recover vault --reason "${TEXT}"`,
     `watch mute vault 2h --reason "${TEXT}"`,
   ])('in %s', (text) => expectRedacted(line(text)));
+
+  test('and a sentence that only names one is kept', async () => {
+    const sentence = 'We found oidc.client.secret not rotated.';
+    const messages = await world.send(world.ada, VAULT_CHANNEL, line(`incident note ${sentence}`));
+    expect((await world.deps.store.listTimeline({ limit: 1 }))[0]?.text).toBe(sentence);
+    expect(JSON.stringify(messages)).not.toContain('Lockstep removed');
+  });
 
   test('in a message that is added to the timeline', () =>
     expectRedacted({ kind: 'note', note: { text: TEXT, author: 'ben', permalink: null, writtenAt: 0 } }));

@@ -1,5 +1,6 @@
+import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { redactLines, redactSecrets } from '../../src/domain/common/redact-secrets.ts';
+import { redactLines, redactProse, redactSecrets } from '../../src/domain/common/redact-secrets.ts';
 
 test.each([
   ['url="/1.0/operations/1/websocket?secret=abc123&x=1"', 'url="/1.0/operations/1/websocket?secret=[redacted]&x=1"'],
@@ -33,8 +34,44 @@ test.each([
   ['sudo: a password is required on 10.0.0.1', 'sudo: a password is required on 10.0.0.1'],
   ['password: hunter2', 'password: [redacted]'],
   ['secret="cut in the mid', 'secret=[redacted]'],
+  ['BMC login is root/Sommer2026!', 'BMC login is root/[redacted]'],
+  ['mysql -u root -pswordfish shop', 'mysql -u root -p[redacted] shop'],
+  ['mysqldump -pS3cr&t shop', 'mysqldump -p[redacted] shop'],
+  ['curl -sk -u ada:swordfish https://bmc/', 'curl -sk -u ada:[redacted] https://bmc/'],
+  ['sshpass -p swordfish ssh m1', 'sshpass -p [redacted] ssh m1'],
+  ["sshpass -p 'two words' scp a m1:", 'sshpass -p [redacted] scp a m1:'],
+  ['ipmitool -H bmc1 -U admin -P admin power on', 'ipmitool -H bmc1 -U admin -P [redacted] power on'],
+  [`the bot has xoxb-${'1234-'.repeat(3)}abcDEF now`, 'the bot has [redacted] now'],
+  [
+    'I ran `lxc config set core.trust_password swordfish` on m1',
+    'I ran `lxc config set core.trust_password [redacted]` on m1',
+  ],
+  ['lxc storage set flex powerflex.user.password hunter2', 'lxc storage set flex powerflex.user.password [redacted]'],
+  ['lxc remote add prod m1 --password swordfish', 'lxc remote add prod m1 --password [redacted]'],
+  ['export DB_PASSWORD=swordfish first', 'export DB_PASSWORD=[redacted] first'],
+  ['the password is hunter2', 'the password is [redacted]'],
+  ['I changed the password to Hunter2abc today', 'I changed the password to [redacted] today'],
 ])('redacts %s', (text, expected) => {
   expect(redactSecrets(text)).toBe(expected);
+  expect(redactProse(text)).toBe(expected);
+  expect(redactProse(expected)).toBe(expected);
+});
+
+const SENTENCES = readFileSync(new URL('ordinary-sentences.txt', import.meta.url), 'utf8').trim();
+
+test.each([...SENTENCES.split('\n'), SENTENCES])('keeps what a person has written: %s', (sentence) => {
+  expect(redactProse(sentence)).toBe(sentence);
+});
+
+test.each([
+  'env=hunter',
+  'password: swordfish',
+  'client_secret: swordfish',
+  'token_value=swordfish',
+  'lxc config set core.trust_password swordfish: exit 1',
+])('redacts %s only in a log line', (text) => {
+  expect(redactSecrets(text)).toContain('[redacted]');
+  expect(redactProse(text)).toBe(text);
 });
 
 test.each([
@@ -71,4 +108,11 @@ test.each([
 
 test('keeps a single word after a key has ended', () => {
   expect(redactLines([...KEY, 'Stopping']).at(-1)).toBe('Stopping');
+});
+
+test.each([
+  ['a whole key', KEY.toSpliced(2, 1)],
+  ['a key without its end', KEY.slice(0, 2)],
+])('redacts %s in a note, and keeps the text after it', (_, lines) => {
+  expect(redactProse(['The key:', ...lines, 'Rotate it.'].join('\n'))).toBe('The key:\n[redacted]\nRotate it.');
 });

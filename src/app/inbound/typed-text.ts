@@ -1,17 +1,21 @@
 /**
- * Prepares what a user has typed for being stored and shown on other platforms: redacts what looks like a credential, and
+ * Prepares what a user has typed for being stored and shown on other platforms: removes unambiguous secrets, and
  * replaces mentions with names.
  */
 import { isSentenceParam, type Command, type Value } from '../parser/command-definition.ts';
 import { MAX_MENTIONS } from '../../domain/common/person.ts';
-import { redactOutput } from '../../domain/common/redact-secrets.ts';
+import { redactProse } from '../../domain/common/redact-secrets.ts';
+import { redactionMessage } from '../../chat/views/answers.ts';
 import type { CommandContext } from '../context/command-context.ts';
 
 /** Slack and Discord both send a mention in this form. */
 const MENTION = /<@!?([A-Z0-9]{1,24})>/g;
 
-export function prepareText(ctx: CommandContext, text: string): Promise<string> {
-  return withNames(ctx, redactOutput(text));
+/** Tells the user if a secret is removed. */
+export async function prepareText(ctx: CommandContext, typed: string): Promise<string> {
+  const text = redactProse(typed);
+  if (text !== typed) await ctx.replyPrivately({ message: redactionMessage(text), data: null });
+  return withNames(ctx, text);
 }
 
 /** A mention stays as it is if the platform does not know the name. */

@@ -3,7 +3,7 @@
  * form nor a slash command.
  */
 import { unsavedTextMessage } from '../../chat/views/report.ts';
-import { redactOutput } from '../../domain/common/redact-secrets.ts';
+import { redactProse } from '../../domain/common/redact-secrets.ts';
 import { formatLabeledFields } from '../../messages/answers/report-form.ts';
 import type { CommandContext } from '../context/command-context.ts';
 import { readReportOptions } from '../incident/report-command.ts';
@@ -26,7 +26,7 @@ export function findReportTextInFields(command: string, fields: Fields): string 
 
 /** Never rejects. */
 export async function returnUnsavedText(ctx: CommandContext, typed: string): Promise<void> {
-  const text = redactOutput(typed);
+  const text = redactProse(typed);
   const isInline = ctx.address.platform === 'console' || text.length <= MAX_INLINE_LENGTH;
   const file = { name: 'unsaved-report.txt', mime: 'text/plain', bytes: new TextEncoder().encode(`${text}\n`) };
   await ctx

@@ -3,7 +3,7 @@ import type { CheckData, ProblemData, RefusalData } from '../../json/data.ts';
 import type { Refusal } from '../../domain/remediation/refusal.ts';
 import type { Problem } from '../../domain/common/problem.ts';
 import { takeFitting, MAX_CARD_LINES } from '../budget.ts';
-import { fields, heading, message, nextStepBlock, people, text } from '../build.ts';
+import { code, fields, heading, message, nextStepBlock, people, text } from '../build.ts';
 import type { Action, Block, Message } from '../message.ts';
 import { orUnknown } from '../../messages/cards/values.ts';
 import { ANSWER_CARD } from '../../messages/cards/answers.ts';
@@ -90,4 +90,10 @@ export function checkMessage(
     ]),
     ...next,
   ]);
+}
+
+/** Shows a user's text as it is after the removal of a secret. */
+export function redactionMessage(redacted: string): Message {
+  const notice = ANSWER_CARD.redacted();
+  return message(notice, 'warning', [text(notice), code(redacted)]);
 }

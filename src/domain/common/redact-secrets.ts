@@ -1,6 +1,7 @@
 /**
- * Removes what looks like a credential from free text, such as a log line, a step's output or a user's note. For a
- * member's text, this is a second line of defense: members do not send the fields and debug lines that are known to hold secrets.
+ * Removes what looks like a credential from free text. For a member's text, this is a second line of defense: members do
+ * not send the fields and debug lines that are known to hold secrets. A person's text loses only unambiguous secrets,
+ * because a word that is removed from it is stored nowhere.
  */
 
 const REDACTED = '[redacted]';
@@ -8,44 +9,91 @@ const REDACTED = '[redacted]';
 const SECRET_WORD = String.raw`secret|passw(?:or)?d|passphrase|token|credentials?|authorization|(?:api|access|secret|private|client|certificate)[._-]?key`;
 /** A setting or field whose name has one of the words, or one that holds an environment or cloud-init data. */
 const SECRET_KEY = String.raw`(?:(?:${SECRET_WORD})[\w.-]{0,40}|\benv(?:ironment(?:\.\w{1,80})?)?|(?:user|vendor)-data)`;
-/** A value in quotes, in the escaped quotes of a quoted message, or without any. A line may be cut inside a value. */
-const VALUE = String.raw`(?:\\"(?:(?!\\").)*(?:\\"|$)|"(?:[^"\\]|\\.)*(?:"|\\?$)|'[^']*(?:'|$)|[^\s"'&\\]+)`;
+/** A value in quotes, or in the escaped quotes of a quoted message. A line may be cut inside a value. */
+const QUOTED = String.raw`(?:\\"(?:(?!\\").)*(?:\\"|$)|"(?:[^"\\]|\\.)*(?:"|\\?$)|'[^']*(?:'|$)|“[^”]*”)`;
+const VALUE = String.raw`(?:${QUOTED}|[^\s"'&\\]+)`;
+/** A typed password can have any character except the backtick that ends inline code. */
+const TYPED = String.raw`(?:${QUOTED}|[^\s\x60]+)`;
+/** Looks ahead at something that is no word of a sentence. */
+const NO_WORD = String.raw`(?=["'“]|[^\s\x60]{0,200}[\d!#$%&*+=@^_~])`;
+/** A command's argument. A plain word counts only before another option or at the command's end. */
+const ARGUMENT = String.raw`(?!-)(?:${NO_WORD}|(?=\w{1,200}(?: -|\s*(?:$|[\x60|&]))))${TYPED}`;
+const PASSWORD = String.raw`\b(?:[Pp]assw(?:or)?d|[Pp]assphrase|pw|PW|PASSWORD)(?: (?:for|of|on) \S{1,80})?`;
+/** Both cases and a digit, as in `Hunter2abc`. It starts with a letter, unlike the name 1Password. */
+const MIXED = String.raw`(?=[A-Za-z]\S{5})(?=\S{0,80}[a-z])(?=\S{0,80}[A-Z])(?=\S{0,80}\d)`;
+/** Like `hunter2`, at the end of a clause. */
+const NUMBERED = String.raw`(?!base64|sha\d|argon2)(?=[A-Za-z]{3,80}\d[^\s.,;]{0,80}(?:[.,;]|\s*$| \())`;
 
-/** The first group of each pattern is kept. */
-const PATTERNS: readonly RegExp[] = [
-  /()-----BEGIN [A-Z ]{0,30}PRIVATE KEY-----[\s\S]*?(?:-----END [A-Z ]{0,30}PRIVATE KEY-----|$)/g,
+/** The forms that are a secret in any text. The first group of each pattern is kept. */
+const UNAMBIGUOUS: readonly RegExp[] = [
+  /()-----BEGIN [A-Z ]{0,30}PRIVATE KEY-----(?:[^-]*-----END [A-Z ]{0,30}PRIVATE KEY-----|(?:(?:\s|\\n)+[\w+/=]{40,})+)/g,
+  // A full line of a PEM body. Both cases rule out a hexadecimal hash.
+  /(^|\]: )(?=[\w+/]{0,76}[a-z])(?=[\w+/]{0,76}[A-Z])[A-Za-z0-9+/]{64,76}$/gm,
   // Join tokens, trust tokens and JSON web tokens are JSON objects in Base64.
   /()\beyJ[\w+/=.-]{20,}/g,
-  /(\bBasic )[\w+/=.~-]{16,}/g,
-  /(\b[Aa]uthorization: Basic |\bBearer (?!(?:token|auth|identit|scheme)[a-z]*\b))[\w+/=.~-]+/g,
-  // A full line of a PEM body. Both cases rule out a hexadecimal hash.
-  /(^|\]: )(?=[\w+/]{0,76}[a-z])(?=[\w+/]{0,76}[A-Z])[A-Za-z0-9+/]{64,76}$/g,
+  // A token of Slack, and a key of Ceph.
+  /()\b(?:(?:xox[a-z]|xapp)-\d[\w-]{9,}|AQ[A-Za-z0-9+/]{36}==)/g,
+  /(\bAuthorization: Basic |\bBasic (?=[\w+/=]{16})|\bBearer )(?=[\w+/.~-]{1,200}[\d=]|[a-z]{1,200}[A-Z])[\w+/=.~-]+/g,
   /(:\/\/[^\s/:@]{0,200}:)[^\s/@]+(?=@)/g,
-  // A key of Ceph, and the signature of a presigned URL.
-  /()\bAQ[A-Za-z0-9+/]{36}==/g,
-  /(\b(?:[\w-]{0,20}signature|sig)=)[^\s"'&\\]+/gi,
-  // A setting with a dot or an underscore in its name, as Go prints a map or a client takes its arguments.
-  new RegExp(String.raw`(\w[._](?:${SECRET_WORD})(?:: ?| ))(?!(?:is|was|has|must|cannot|for|and|to)\b)${VALUE}`, 'gi'),
-  // The same for an instance's environment and cloud-init data, and for the key of a BGP or OVN peer.
-  new RegExp(String.raw`(\benvironment\.\w{1,80}:|\bpeers\.[\w-]{1,80}\.key:)${VALUE}`, 'g'),
+  /([?&](?:[\w-]{0,20}signature|sig)=)[^\s"'&\\]+/gi,
+  // A setting that is named after its secret: in a URL, in JSON, as Go prints a map, or as a shell assigns it.
+  new RegExp(String.raw`([?&][\w.-]{0,40}(?:${SECRET_WORD})=|(?:${SECRET_WORD})\\?": ?)${VALUE}`, 'gi'),
+  new RegExp(String.raw`(\w[._](?:${SECRET_WORD}):|\benvironment\.\w{1,80}:|\bpeers\.[\w-]{1,80}\.key:)${VALUE}`, 'gi'),
+  new RegExp(String.raw`((?:${SECRET_WORD})=(?!(?:true|false|yes|no)\b)|\benvironment=(?=\\?"map))${TYPED}`, 'gi'),
   // Cloud-init data has spaces, so its end in a map is unknown.
-  /(\b(?:user|vendor)-data:)(?!\s)(?:\\.|[^"\\])*/g,
-  // LXD configures the client of a storage bucket with the secret key as the last argument.
-  new RegExp(String.raw`(\bmc alias set(?: \S{1,200}){3} )${VALUE}`, 'g'),
-  // After `token:`, an error message goes on in words.
-  /(\btoken: )(?=[a-z]{0,200}[^a-z\s"'\\.,:;])(?![A-Z][a-z]{0,20}\b[ :])[^\s"'&\\]+/g,
-  new RegExp(String.raw`(${SECRET_KEY}(?:=|\\?": ?))${VALUE}`, 'gi'),
-  new RegExp(String.raw`((?:\b(?:password|secret): |--(?:${SECRET_WORD}) |--key[ =]))${VALUE}`, 'gi'),
-  new RegExp(String.raw`(\bipmitool\b.{0,200}? -P ?)${VALUE}`, 'g'),
-  // A sentence that a person has typed. The digit tells the password from a word, as in "a password is required".
+  /(\b(?:user|vendor)-data:)#(?:\\.|[^"\\\n])*/g,
+  // The commands that take a secret as an argument.
   new RegExp(
-    String.raw`(\b(?:passw(?:or)?d|passphrase|pw)(?: (?:for|of|on) \S{1,80})?(?: (?:is|was|to)(?: now)?)?:? )(?=\S{0,200}\d)(?=\S{6})${VALUE}`,
-    'gi',
+    String.raw`(\b(?:config|lxc \S+|incus \S+) set (?:\S{1,80} )?\S{1,80}[._](?:${SECRET_WORD}) )${ARGUMENT}`,
+    'gim',
   ),
+  new RegExp(String.raw`(--(?:${SECRET_WORD}) |--key[ =]|\bsshpass -p ?)${ARGUMENT}`, 'gm'),
+  new RegExp(String.raw`(\bsshpass -p ?)${TYPED}(?= (?:ssh|scp|sftp|rsync)\b)`, 'g'),
+  new RegExp(
+    String.raw`(\bipmitool -.{0,200}? -P ?|\bipmitool -P ?|\b(?:mysql|mariadb)\S{0,10}(?: .{1,200}?)? -p)${TYPED}`,
+    'g',
+  ),
+  new RegExp(
+    String.raw`(\bcurl(?: .{1,200}?)? (?:-u ?|--user[ =])["']?[^\s:]{1,80}:|\bmc alias set(?: \S{1,200}){3} )${TYPED}`,
+    'g',
+  ),
+  // A sentence, in which only its form tells the secret from a word, as in "a password is required".
+  new RegExp(String.raw`((?:${SECRET_WORD}): )(?=[a-z]\S{0,80}\d|\d{1,80}[a-z]\S{4})${TYPED}`, 'gi'),
+  new RegExp(String.raw`(${PASSWORD}(?: (?:is|was|to)(?: now)?)?:? )(?:${MIXED}|(?<! to )${NUMBERED})${TYPED}`, 'gm'),
+  new RegExp(String.raw`(\b(?:[Ll]ogin|[Cc]redentials|[Cc]reds)(?: is| are|:)? [\w.-]{1,40}[/:])${MIXED}${TYPED}`, 'g'),
 ];
 
+/** These can also match a word of a sentence, which a log line can afford to lose. */
+const SUSPECTED: readonly RegExp[] = [
+  /()-----BEGIN [A-Z ]{0,30}PRIVATE KEY-----[\s\S]*?(?:-----END [A-Z ]{0,30}PRIVATE KEY-----|$)/g,
+  /(\bBasic )[\w+/=.~-]{16,}/g,
+  /(\b[Aa]uthorization: Basic |\bBearer (?!(?:token|auth|identit|scheme)[a-z]*\b))[\w+/=.~-]+/g,
+  /(\b(?:[\w-]{0,20}signature|sig)=)[^\s"'&\\]+/gi,
+  /(\b(?:user|vendor)-data:)(?!\s)(?:\\.|[^"\\])*/g,
+  // After `token:`, an error message goes on in words.
+  /(\btoken: )(?=[a-z]{0,200}[^a-z\s"'\\.,:;])(?![A-Z][a-z]{0,20}\b[ :])[^\s"'&\\]+/g,
+  new RegExp(String.raw`(${SECRET_KEY}(?:=|\\?": ?)|\w[._](?:${SECRET_WORD}): )${VALUE}`, 'gi'),
+  new RegExp(String.raw`(\bset (?:\S{1,80} )?\S{1,80}[._](?:${SECRET_WORD}) )${TYPED}`, 'gi'),
+  new RegExp(String.raw`(\b(?:password|secret): |--(?:${SECRET_WORD}) |--key[ =])${VALUE}`, 'gi'),
+];
+
+/** What stands in for a secret in an instruction, such as `$TOKEN`, `<token>` or `PASSWORD`. */
+const PLACEHOLDER = /^["']?(?:\$\{?[A-Z_]+\}?|<[\w -]+>|PASSWORD|TOKEN|\*+|\.{3}|…)["']?[.,;:)]?$/;
+
+function applyPatterns(text: string, patterns: readonly RegExp[]): string {
+  const redact = (match: string, kept: string): string => {
+    const secret = match.slice(kept.length);
+    return secret.startsWith(REDACTED) || PLACEHOLDER.test(secret) ? match : `${kept}${REDACTED}`;
+  };
+  return patterns.reduce((result, pattern) => result.replace(pattern, redact), text);
+}
+
+export function redactProse(text: string): string {
+  return applyPatterns(text, UNAMBIGUOUS);
+}
+
 export function redactSecrets(text: string): string {
-  return PATTERNS.reduce((result, pattern) => result.replace(pattern, `$1${REDACTED}`), text);
+  return redactProse(applyPatterns(text, SUSPECTED));
 }
 
 const KEY_BOUNDARY = /-----(BEGIN|END) [A-Z ]{0,30}PRIVATE KEY-----/g;

@@ -22,6 +22,7 @@ export function platformName(platform: Platform): string {
 }
 
 export const ANSWER_CARD = {
+  redacted: () => 'Lockstep removed what looks like a secret from your text, which now reads:',
   noReason: () => 'no reason was recorded.',
   moreReasons: (count: number) => `${plural(count, 'more reason')} not shown.`,
   userElsewhere: (platform: string) => `an authorized user in ${platform}`,
