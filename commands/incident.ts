@@ -80,7 +80,7 @@ export const incident = defineCommand({
     }),
     corrects: option(
       { kind: 'int', min: 1, max: 999_999_999 },
-      'Number of the timeline entry to correct (note only).',
+      'Number of the timeline entry to correct. What a user wrote there is taken back (note only).',
       {
         with: 'act',
         of: ['note'],
@@ -91,7 +91,7 @@ export const incident = defineCommand({
     cause: option(REPORT_TEXT, 'Why it happened, or "none" (report only).', ONLY_REPORT),
     'follow-up': option(
       { ...REPORT_TEXT, isRepeatable: true },
-      'A follow-up as "TEXT (@OWNER)", or "none". Repeat it for each. Replaces the list (report only).',
+      'Adds a follow-up as "TEXT (@OWNER)". Repeat it for each. "none" removes the earlier ones (report only).',
       ONLY_REPORT,
     ),
     save: option({ kind: 'flag' }, 'Save the draft as it is (report only).', ONLY_REPORT),
@@ -104,6 +104,7 @@ export const incident = defineCommand({
     'incident ack',
     'incident severity critical "instances are affected too"',
     'incident note "the rack was moved" --ago 20m',
+    'incident note --corrects 12',
     'incident resolve i4k2x9a "refresh was reverted"',
     'incident report --cause "a power strip tripped" --follow-up "Label the power strips (@Ada)"',
     'incident list',

@@ -183,6 +183,7 @@ const WORDLESS_MODULES = ['domain', 'engine', 'planner', 'procedures'];
 
 /** Their files that may contain strings that look like prose, besides a procedure's `*messages.ts` and `by-hand.ts`. */
 const PROSE_EXCEPTIONS: Readonly<Record<string, string>> = {
+  'src/domain/common/redact-secrets.ts': 'regular expressions',
   'src/domain/diagnosis/rules/inventory.ts': 'an LXD log line',
   'src/domain/time/parse-time.ts': 'a regular expression',
 };

@@ -524,7 +524,7 @@ const incidentFields = {
   resolvedBy: text.nullable(),
   reopens: count,
   summary: text.nullable(),
-  cause: text.nullable().describe('From the report. Null until a user has saved one.'),
+  cause: text.nullable().describe('From the report. Null until a user has written one.'),
   followUps: z.array(z.strictObject({ text, owner: text.nullable() })),
   reportSavedAt: timestamp.nullable().describe('Null while the report is a draft.'),
   reportSavedBy: text.nullable(),

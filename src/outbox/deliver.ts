@@ -10,11 +10,12 @@ import { computeBackoffMs } from '../domain/time/backoff.ts';
 import { DAY_MS } from '../domain/time/units.ts';
 import type { TimelineEntry } from '../domain/timeline/timeline.ts';
 import { formatUndeliveredReason } from '../messages/deliveries.ts';
-import type { Address, ChatPort, DeliveryResult } from '../ports/chat.ts';
+import type { Address, ChatPort, DeliveryResult, RenderedMessage } from '../ports/chat.ts';
 import type { CardPresenter } from '../ports/card-presenter.ts';
 import { type Card, type CardSubject, type Store, StoreError } from '../ports/store.ts';
 import type { Clock, Log, Timers } from '../ports/system.ts';
 import type { Webhook } from '../ports/webhook.ts';
+import { recordCopies } from '../ports/record-copies.ts';
 import type { DeliveryRecords } from './delivery-records.ts';
 import { createEditThrottle } from './edit-throttle.ts';
 import type { RateLimits } from './rate-limits.ts';
@@ -180,20 +181,33 @@ export function createDeliverer(
     return card.address.thread ?? card.externalId;
   }
 
-  /** Renders the card, then posts or edits it. Returns null if there is nothing left to show. */
+  /** Renders the card, then posts or edits it, or deletes a copy. Returns null if there is nothing left to show. */
   async function send(card: Card, chat: ChatPort, address: Address): Promise<DeliveryResult | null> {
     try {
+      if (card.isCopy === true) return (await chat.remove?.(address, card.externalId ?? '')) ?? null;
       const rendered = await deps.present.render(card.subject, address.platform);
       if (rendered === null) return null;
-      if (card.externalId === null) return await chat.post(address, rendered, card.id);
+      if (card.externalId === null) return await post(chat, address, rendered, card.id);
       const edited = await chat.edit(address, card.externalId, rendered);
       if (edited.kind !== 'gone' || !(await isStillRelevant(store, card.subject, clock.nowMs()))) return edited;
       log.warn('card cannot be edited, posting it again', { card: card.id, reason: edited.reason });
-      return await chat.post(address, rendered, `${card.id}-${card.revision}`);
+      return await post(chat, address, rendered, `${card.id}-${card.revision}`);
     } catch (cause) {
       log.error('failed to render or send card', { card: card.id }, cause);
       return { kind: 'retry', afterMs: 0, reason: formatUndeliveredReason('fault') };
     }
+  }
+
+  /** An edit of the card cannot reach a file that was uploaded apart from it, so that is recorded as a copy. */
+  async function post(
+    chat: ChatPort,
+    address: Address,
+    rendered: RenderedMessage,
+    nonce: string,
+  ): Promise<DeliveryResult> {
+    const delivery = await chat.post(address, rendered, nonce);
+    if (delivery.kind === 'delivered') await recordCopies(deps, rendered, address, delivery.fileIds ?? []);
+    return delivery;
   }
 
   async function recordResult(card: Card, delivery: DeliveryResult | null): Promise<NextAttempt> {

@@ -36,6 +36,8 @@ export interface RenderedMessage {
   readonly message: Message;
   readonly data: JsonOutput | null;
   readonly files?: readonly FileAttachment[];
+  /** The timeline entries whose user's text the message or its files repeat. */
+  readonly quotes?: readonly number[];
   /** Only for the shell and a standalone console. */
   readonly streamedFile?: StreamedFile;
   /**
@@ -51,7 +53,8 @@ export interface RenderedMessage {
 }
 
 export type DeliveryResult =
-  | { readonly kind: 'delivered'; readonly externalId: string }
+  /** `fileIds` are those of the files that a post has uploaded apart from its message. */
+  | { readonly kind: 'delivered'; readonly externalId: string; readonly fileIds?: readonly string[] }
   /** A transient error. Unrecognized errors are also treated as transient. */
   | { readonly kind: 'retry'; readonly afterMs: number; readonly reason: string; readonly isRateLimit?: true }
   /**
@@ -71,8 +74,8 @@ export interface ChatPort {
   /** `nonce` deduplicates repeated posts of the same card on platforms that support it. */
   post(address: Address, rendered: RenderedMessage, nonce: string): Promise<DeliveryResult>;
   edit(address: Address, externalId: string, rendered: RenderedMessage): Promise<DeliveryResult>;
-  /** Deletes a public message of the bot. Returns whether that worked, and never rejects. */
-  remove?(address: Address, externalId: string): Promise<boolean>;
+  /** Deletes a public message or a file of the bot. */
+  remove?(address: Address, externalId: string): Promise<DeliveryResult>;
   /** Fetches the name of a user who was mentioned at this address. Returns null if that fails, and never rejects. */
   nameOf?(address: Address, id: string): Promise<string | null>;
   /**

@@ -63,6 +63,8 @@ export interface Card {
   readonly notBefore: number;
   /** A human-readable reason for the last failed attempt. Null after a successful delivery. */
   readonly lastFailure: string | null;
+  /** Set for a message or a file that repeats its entry's text. It is deleted when that text is taken back. */
+  readonly isCopy?: true;
 }
 
 export interface NewCard {
@@ -201,6 +203,8 @@ export interface TimelineQuery {
   /** Selects entries up to and including this sequence number. */
   readonly until?: number;
   readonly limit?: number;
+  /** Returns the entries as they were hashed, with the texts that have been taken back. */
+  readonly verbatim?: boolean;
 }
 
 export interface IncidentQuery {
@@ -324,7 +328,7 @@ export interface Store {
   findTimelineEntry(sequence: number): Promise<TimelineEntry | null>;
   /**
    * Returns entries oldest first. With a limit, returns only the newest entries. An incident's entries include the
-   * earlier ones that led up to it.
+   * earlier ones that led up to it. Here and in `findTimelineEntry`, a corrected entry comes without its user's text.
    */
   listTimeline(query: TimelineQuery): Promise<readonly TimelineEntry[]>;
   countTimeline(query: Omit<TimelineQuery, 'limit'>): Promise<number>;
@@ -333,6 +337,8 @@ export interface Store {
 
   /** Adds a card with revision 1, which is due immediately. An existing card with the same id is left unchanged. */
   addCard(card: NewCard): Promise<Card>;
+  /** Records that the messages or files with these IDs repeat the text of these entries. Only `dueCards` lists them. */
+  addCopies(entries: readonly number[], address: Address, externalIds: readonly string[]): Promise<void>;
   findCard(id: string): Promise<Card | null>;
   listCards(subject: CardSubject): Promise<readonly Card[]>;
   /** Finds the card that was delivered as the given message, for example to determine what a thread is about. */

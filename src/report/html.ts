@@ -22,6 +22,7 @@ import {
   getKindGroup,
   isOneDay,
   KIND_GROUPS,
+  formatLogText,
   listEntryAnnotations,
   formatReportRunSummary,
   formatStepResult,
@@ -167,7 +168,7 @@ function renderRow(ordered: OrderedEntry): string {
     `<tr id="e${entry.sequence}" data-kind="${group}" data-member="${escape(entry.member ?? '-')}" class="g-${group}${entry.kind === 'finding-cleared' ? ' gone' : ''}">`,
     `<td class="n"><a href="#e${entry.sequence}">${entry.sequence}</a></td>`,
     `<td class="t">${renderRowTime(entry.happenedAt)}</td><td>${escape(formatEntryKind(getDisplayKind(entry)))}</td><td>${escape(entry.actor)}</td><td>${escape(entry.member ?? '')}</td>`,
-    `<td><span class="x">${escape(entry.text)}</span>${annotations.join(' ')}${quoted}</td></tr>`,
+    `<td><span class="x">${escape(formatLogText(entry))}</span>${annotations.join(' ')}${quoted}</td></tr>`,
   ].join('');
 }
 

@@ -8,7 +8,12 @@ import { getPackaging } from '../domain/observation/packaging.ts';
 import type { Run } from '../domain/run/run.ts';
 import type { OrderedEntry } from '../domain/timeline/timeline-order.ts';
 import type { Block, Section } from '../messages/report/blocks.ts';
-import { formatReportRunSummary, formatStepResult, listEntryAnnotations } from '../messages/report/common.ts';
+import {
+  formatLogText,
+  formatReportRunSummary,
+  formatStepResult,
+  listEntryAnnotations,
+} from '../messages/report/common.ts';
 import { layOutReport } from '../messages/report/layout.ts';
 import { formatChainHeadFooter, REPORT_PAGE } from '../messages/report/page.ts';
 import { formatReportTitle } from '../messages/report/title.ts';
@@ -83,7 +88,7 @@ function renderRow(ordered: OrderedEntry): string {
   const { author, link } = entry;
   const source = [...(author === undefined ? [] : [`written by ${author}`]), ...(link === undefined ? [] : [link])];
   const remarks = [...listEntryAnnotations(ordered), ...source].map(escape).join('; ');
-  return `| ${entry.sequence} | ${shortTime(entry.happenedAt)} | ${escape(entry.actor)} | ${escape(entry.member ?? '')} | ${escape(entry.text)} | ${remarks} |`;
+  return `| ${entry.sequence} | ${shortTime(entry.happenedAt)} | ${escape(entry.actor)} | ${escape(entry.member ?? '')} | ${escape(formatLogText(entry))} | ${remarks} |`;
 }
 
 function renderEvidence({ entry }: OrderedEntry): readonly string[] {

@@ -78,6 +78,10 @@ const ENTRY = strictObject(
     ),
     author: withDescription(TEXT, 'Author of the chat message that a note quotes. Untrusted.'),
     link: withDescription(TEXT, 'Link to the quoted chat message. Untrusted.'),
+    isWithheld: withDescription(
+      { type: 'boolean' },
+      "Set if the text was taken back and is left out, so that the hash does not match. An export in a shell on Lockstep's host has the text.",
+    ),
   },
 );
 
@@ -148,7 +152,7 @@ const INCIDENT = strictObject(
     runs: list(RUN_ID),
   },
   {
-    cause: withDescription(nullable(TEXT), 'The cause in the report. Null until a user has saved one.'),
+    cause: withDescription(nullable(TEXT), 'The cause in the report. Null until a user has written one.'),
     followUps: list(strictObject({ text: TEXT, owner: nullable(TEXT) })),
     reportSaved: withDescription(nullable(MILESTONE), 'The last save of the report. Null while it is a draft.'),
   },

@@ -69,6 +69,36 @@ describe('incident report', () => {
     expect(await load()).toMatchObject({ summary: 'second', writeUp: { cause: 'strip', followUps: [] } });
   });
 
+  test('adds follow-ups, also at the same time, and replaces them after "none"', async () => {
+    const listTexts = async () => (await load()).writeUp?.followUps.map(({ text }) => text).toSorted();
+    await world.type('alice', 'incident report --follow-up a');
+    await Promise.all([
+      world.type('alice', 'incident report --follow-up b --follow-up "a (@Ada)"'),
+      world.type('carol', 'incident report --follow-up c'),
+    ]);
+    expect(await listTexts()).toEqual(['a', 'b', 'c']);
+    expect((await load()).writeUp).toMatchObject({ cause: null, followUps: [{ owner: 'Ada' }, {}, {}] });
+    await world.type('alice', 'incident report --follow-up none --follow-up d');
+    expect(await listTexts()).toEqual(['d']);
+  });
+
+  test('refuses a follow-up with which the list would be too long', async () => {
+    await world.type('alice', `incident report --follow-up ${'a'.repeat(2_000)}`);
+    expect(await typeForText('alice', `incident report --follow-up ${'b'.repeat(600)}`)).toContain('the limit is 2500');
+    expect((await load()).writeUp?.followUps).toHaveLength(1);
+  });
+
+  test('asks for the ID while there are several recent incidents', async () => {
+    await world.type('alice', 'incident resolve');
+    world.clock.now += DAY_MS;
+    await world.type('alice', 'incident open prod "a newer one"');
+    const lines = await world.type('alice', 'incident report --cause mine');
+    expect(only(lines, 'refusal').reasons).toMatchObject([{ code: 'ambiguous-incident' }]);
+    expect(JSON.stringify(lines.at(-1)?.message)).toContain('--cause mine');
+    world.clock.now += 7 * DAY_MS;
+    expect(only(await world.type('alice', 'incident report --cause mine'), 'incident').title).toBe('a newer one');
+  });
+
   test('redacts a credential', async () => {
     await world.type('alice', 'incident report --cause "set password=hunter22" --follow-up "drop token=abc123"');
     expect(JSON.stringify([await load(), await listEntries('incident-report')])).not.toMatch(/hunter22|abc123/);

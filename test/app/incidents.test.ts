@@ -92,6 +92,7 @@ describe('an incident', () => {
     setUp();
     const id = await openIncident();
     expect(await openIncident('incident open something else')).toBe(id);
+    expect(await world.store.listTimeline({ kind: 'note', limit: 1 })).toMatchObject([{ text: 'something else' }]);
   });
 
   test('can be acknowledged and can start a recovery through its buttons', async () => {
@@ -208,7 +209,7 @@ describe('the timeline of an incident', () => {
     const second = only(await world.type('eve', `timeline ${id}`), 'timeline').entries;
     const correction = second.find(({ corrects }) => corrects === note?.sequence);
     expect(second.find(({ sequence }) => sequence === note?.sequence)).toMatchObject({
-      text: 'the rack was moved',
+      text: '[taken back]',
       correctedBy: [correction?.sequence],
     });
     expect(correction?.happenedAt).toBe(note?.happenedAt);

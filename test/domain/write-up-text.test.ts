@@ -11,6 +11,9 @@ test.each([
   ['@ada test this: the UPS', 'test this: the UPS', 'ada'],
   ['Test the UPS (@Ada, @Ben)', 'Test the UPS', 'Ada, Ben'],
   ['@Zoë: Test the UPS', 'Test the UPS', 'Zoë'],
+  ['Test the UPS (@Ada) by 31 Jan', 'Test the UPS by 31 Jan', 'Ada'],
+  ['Test the UPS (owner: Ada), then the PDU.', 'Test the UPS, then the PDU.', 'Ada'],
+  ['(@Ada): Test the UPS', 'Test the UPS', 'Ada'],
   ['Ada: ask the vendor (@Ben)', 'Ada: ask the vendor', 'Ben'],
 ])('%s has an owner', (line, text, owner) => {
   expect(parseFollowUps(line)).toEqual([{ text, owner }]);

@@ -43,11 +43,12 @@ export async function openTeam(...specs) {
       Object.assign(messages.find(({ id }) => id === externalId) ?? {}, toShown(card));
       return { kind: 'delivered', externalId };
     },
-    remove: async (_address, externalId) =>
-      messages.splice(
-        messages.findIndex(({ id }) => id === externalId),
-        1,
-      ).length > 0,
+    async remove(_address, externalId) {
+      const index = messages.findIndex(({ id }) => id === externalId);
+      if (index < 0) return { kind: 'gone', reason: 'The message was deleted.' };
+      messages.splice(index, 1);
+      return { kind: 'delivered', externalId };
+    },
     nameOf: async (_address, id) => NAMES[id] ?? null,
   };
   const webhook = {

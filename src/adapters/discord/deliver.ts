@@ -111,11 +111,8 @@ export function createMessageSender(deps: MessageSenderDeps): Pick<ChatPort, 'po
     const recipient = fallbacks.getRecipient(id);
     if (recipient !== null) return postDirectly(recipient, rendered);
     const attempt = { what: 'edit', channel: address.channel, thread: address.thread } as const;
-    const knownChannel = postedMessages.get(id)?.channel;
-    const candidateChannels =
-      knownChannel === undefined ? [...new Set([address.thread ?? address.channel, address.channel])] : [knownChannel];
     let lastError: unknown = null;
-    for (const channel of candidateChannels) {
+    for (const channel of listCandidateChannels(address, id)) {
       try {
         await sendWithSizeFallback({ log, attempt }, rendered, (reduced) => editInChannel(channel, id, reduced));
         postedMessages.set(id, toPostedMessage(channel, rendered.message));
@@ -124,13 +121,30 @@ export function createMessageSender(deps: MessageSenderDeps): Pick<ChatPort, 'po
         lastError = error;
         if (channel !== address.channel && isClosedThread(error, attempt))
           return repostInChannel(address, id, rendered);
-        const code = getErrorCode(error);
-        // Try the thread's parent channel only if the message was not found. A message is posted there when its thread
-        // is unusable.
-        if (code !== ERROR_CODES.unknownMessage && code !== ERROR_CODES.unknownChannel) break;
+        if (!isNotFound(error)) break;
       }
     }
     return fallBackOrFail(lastError, address, rendered, attempt);
+  }
+
+  async function remove(address: Address, id: string): Promise<DeliveryResult> {
+    let lastError: unknown = null;
+    for (const channel of listCandidateChannels(address, id)) {
+      try {
+        await threads.withUnarchive(channel, () => api.deleteMessage(channel, id));
+        return { kind: 'delivered', externalId: id };
+      } catch (error) {
+        lastError = error;
+        if (!isNotFound(error)) break;
+      }
+    }
+    return toDeliveryFailure(lastError, { what: 'edit', channel: address.channel, thread: address.thread });
+  }
+
+  /** A message is posted in the thread's parent channel if its thread is unusable. */
+  function listCandidateChannels(address: Address, id: string): readonly string[] {
+    const known = postedMessages.get(id)?.channel;
+    return known === undefined ? [...new Set([address.thread ?? address.channel, address.channel])] : [known];
   }
 
   /** Reposts a card in the parent channel because its thread no longer accepts edits. */
@@ -179,16 +193,7 @@ export function createMessageSender(deps: MessageSenderDeps): Pick<ChatPort, 'po
   return {
     post: (address, rendered, nonce) => post(address, adapt(rendered), nonce),
     edit: (address, id, rendered) => edit(address, id, adapt(rendered)),
-    async remove(_address, id) {
-      const channel = postedMessages.get(id)?.channel;
-      return (
-        channel !== undefined &&
-        api.deleteMessage(channel, id).then(
-          () => true,
-          () => false,
-        )
-      );
-    },
+    remove,
     async linkTo(address, id) {
       const channel = postedMessages.get(id)?.channel ?? address.thread ?? address.channel;
       const parentChannel = await api.getChannel(address.channel).catch(() => null);
@@ -205,4 +210,9 @@ export function createMessageSender(deps: MessageSenderDeps): Pick<ChatPort, 'po
 function isClosedThread(error: unknown, attempt: DeliveryAttempt): boolean {
   if (getErrorCode(error) === ERROR_CODES.missingPermissions) return true;
   return getFallbackKind(error) === 'channel' && toDeliveryFailure(error, attempt).kind === 'blocked';
+}
+
+function isNotFound(error: unknown): boolean {
+  const code = getErrorCode(error);
+  return code === ERROR_CODES.unknownMessage || code === ERROR_CODES.unknownChannel;
 }

@@ -15,10 +15,11 @@ import { getString, type Json } from './json.ts';
 
 export interface SlackApi {
   call(method: string, args: Json): Promise<Json>;
+  /** Resolves to the files' IDs. */
   upload(
     destination: { readonly channel: string; readonly thread: string | null },
     files: readonly FileAttachment[],
-  ): Promise<void>;
+  ): Promise<readonly string[]>;
   /** Posts to a `response_url`. */
   respond(url: string, body: Json): Promise<void>;
   /** How far this host's clock was ahead of Slack's at the last response, in ms. Null before the first response. */
@@ -90,9 +91,10 @@ export function createApi(options: ApiOptions): SlackApi {
         ...buildClientOptions(options),
         timeout: computeUploadTimeoutMs(files),
       });
-      await withRateLimit('files.uploadV2', () =>
+      const response = await withRateLimit('files.uploadV2', () =>
         uploader.filesUploadV2({ ...destination, ...comment, file_uploads: uploads }),
       );
+      return response.files.flatMap((completion) => completion.files ?? []).flatMap(({ id }) => id ?? []);
     },
     respond: (url, body) => withRateLimit('response_url', () => postResponse(url, body)),
   };

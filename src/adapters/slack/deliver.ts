@@ -24,6 +24,7 @@ import {
 import { withoutForeignIds } from '../chat-common/foreign-ids.ts';
 
 const MAX_TRACKED_NONCES = 2_000;
+const FILE_ID = /^F[A-Z0-9]+$/;
 
 function adapt({ thread }: Address, original: RenderedMessage): RenderedMessage {
   const rendered = withoutForeignIds(original, 'slack');
@@ -112,10 +113,19 @@ export function createMessageSender(deps: DeliveryDeps): Pick<ChatPort, 'post' |
     // If the thread's root message was deleted, Slack returns `ok` and posts in the channel instead.
     if (root !== thread)
       log.warn('thread no longer exists; the message was posted in the channel', { channel, thread });
-    await sendFiles({ api, log }, { channel, thread: root ?? ts }, rendered.files ?? []);
+    const fileIds = await sendFiles({ api, log }, { channel, thread: root ?? ts }, rendered.files ?? []);
     // A direct message lands in a conversation whose ID is only known from Slack's response, so include that ID in
     // `externalId`, which later edits use to find the message.
-    return { kind: 'delivered', externalId: channel === address.channel ? ts : `${channel}/${ts}` };
+    const externalId = channel === address.channel ? ts : `${channel}/${ts}`;
+    return { kind: 'delivered', externalId, ...(fileIds.length > 0 && { fileIds }) };
+  }
+
+  async function remove(address: Address, externalId: string): Promise<DeliveryResult> {
+    if (isUneditable(externalId)) return { kind: 'gone', reason: 'Slack does not let the bot delete this message.' };
+    await (FILE_ID.test(externalId)
+      ? api.call('files.delete', { file: externalId })
+      : api.call('chat.delete', parseExternalId(externalId, address.channel)));
+    return { kind: 'delivered', externalId };
   }
 
   async function tryDeliver(deliver: () => Promise<DeliveryResult>): Promise<DeliveryResult> {
@@ -135,13 +145,7 @@ export function createMessageSender(deps: DeliveryDeps): Pick<ChatPort, 'post' |
   return {
     post: (address, rendered, nonce) => post(address, adapt(address, rendered), nonce),
     edit: (address, externalId, rendered) => edit(address, externalId, adapt(address, rendered)),
-    async remove(address, externalId) {
-      if (isUneditable(externalId)) return false;
-      return api.call('chat.delete', parseExternalId(externalId, address.channel)).then(
-        () => true,
-        () => false,
-      );
-    },
+    remove: (address, externalId) => tryDeliver(() => remove(address, externalId)),
     linkTo,
   };
 }

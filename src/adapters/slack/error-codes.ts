@@ -259,6 +259,11 @@ const ERROR_ROWS: readonly ErrorRow<string, FallbackKind, string>[] = [
     codes: ['storage_limit_reached'],
   },
   {
+    kind: 'blocked',
+    formatReason: () => 'The workspace does not let the bot delete this file. Ask an admin to delete it.',
+    codes: ['cant_delete_file', 'delete_not_allowed', 'file_deleting_disabled'],
+  },
+  {
     kind: 'gone',
     formatReason: () => 'The file was deleted in Slack before it could be shared.',
     codes: ['file_not_found', 'file_deleted', 'file_is_deleted', 'missing_file_data'],

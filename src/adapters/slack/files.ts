@@ -19,22 +19,24 @@ interface UploadTarget {
   readonly thread: string;
 }
 
+/** Resolves to the IDs of the uploaded files. */
 export async function sendFiles(
   { api, log }: { readonly api: SlackApi; readonly log: Log },
   target: UploadTarget,
   files: readonly FileAttachment[],
-): Promise<void> {
-  if (files.length === 0) return;
+): Promise<readonly string[]> {
+  if (files.length === 0) return [];
   const accepted = files.slice(0, MESSAGE_LIMITS.files);
   const skipped = files.slice(MESSAGE_LIMITS.files);
   const postNotice = (notice: string): Promise<unknown> =>
     postWithoutPreviews(api, { channel: target.channel, thread_ts: target.thread, text: notice });
   try {
-    await api.upload(target, accepted);
-    if (skipped.length === 0) return;
+    const ids = await api.upload(target, accepted);
+    if (skipped.length === 0) return ids;
     await postNotice(
       `Not sent because a message can have at most ${MESSAGE_LIMITS.files} files: ${formatFileNames(skipped)}`,
     );
+    return ids;
   } catch (error) {
     const { reason } = toDeliveryFailure(error);
     log.warn('failed to upload files', { channel: target.channel, files: files.length, reason });
@@ -43,6 +45,7 @@ export async function sendFiles(
         log.warn('failed to post the notice about a failed upload', { reason: toDeliveryFailure(notifyError).reason });
       },
     );
+    return [];
   }
 }
 

@@ -25,6 +25,7 @@ interface CardRow {
   readonly attempts: number;
   readonly not_before: number;
   readonly last_failure: string | null;
+  readonly is_copy: number;
 }
 
 const PENDING_DELIVERY = 'delivered_revision < revision AND gone_because IS NULL';
@@ -47,6 +48,36 @@ export function insertCard(connection: Connection, card: NewCard): Card {
     card.parent,
   );
   return requireCard(connection, card.id);
+}
+
+/** A copy is due at once if its entry was corrected while it was being posted. */
+export function insertCopies(connection: Connection, ...[entries, address, ids]: Parameters<Store['addCopies']>): void {
+  connection.run(
+    `INSERT OR IGNORE INTO card (id, subject_sequence, platform, channel, thread, external_id, is_copy, revision,
+      delivered_revision, attempts, not_before)
+      SELECT copy.value || '-c' || entry.value, entry.value, ?, ?, ?, copy.value, 1,
+        1 + (entry.value IN (SELECT corrects FROM timeline WHERE corrects IS NOT NULL)), 1, 0, 0
+      FROM json_each(?) AS entry, json_each(?) AS copy`,
+    address.platform,
+    address.channel,
+    address.thread,
+    JSON.stringify(entries),
+    JSON.stringify(ids),
+  );
+}
+
+/** Queues all that can show a corrected entry: its message, its copies, and its incidents' cards and reports. */
+export function bumpCorrectedCards(connection: Connection, sequence: number): void {
+  connection.run(
+    `WITH corrected (sequence) AS (SELECT CAST(? AS INTEGER)),
+      incidents AS (SELECT incident FROM timeline, corrected WHERE timeline.sequence >= corrected.sequence
+        AND (timeline.sequence = corrected.sequence OR instr(',' || includes || ',', ',' || corrected.sequence || ','))),
+      reports AS (SELECT sequence FROM timeline WHERE incident IN incidents
+        AND (kind = 'incident-resolved' OR says ->> '$[0].code' = 'incident-report'))
+    UPDATE card SET revision = revision + 1 WHERE platform <> 'console'
+      AND (subject_sequence IN corrected OR subject_incident IN incidents OR (subject_sequence IN reports AND NOT is_copy))`,
+    sequence,
+  );
 }
 
 /** Queues a timeline entry in the thread of each public card of its run or incident, if it is an event for that platform. */
@@ -83,7 +114,7 @@ export function listCardsBySubject(connection: Connection, subject: CardSubject)
 const SELECT_BY_SUBJECT: Readonly<Record<CardSubject['kind'], string>> = {
   run: 'SELECT * FROM card WHERE subject_run = ? ORDER BY ordinal',
   incident: 'SELECT * FROM card WHERE subject_incident = ? ORDER BY ordinal',
-  'timeline-entry': 'SELECT * FROM card WHERE subject_sequence = ? ORDER BY ordinal',
+  'timeline-entry': 'SELECT * FROM card WHERE subject_sequence = ? AND NOT is_copy ORDER BY ordinal',
 };
 
 function getSubjectKey(subject: CardSubject): string | number {
@@ -92,7 +123,8 @@ function getSubjectKey(subject: CardSubject): string | number {
 }
 
 export function findCardAtMessage(connection: Connection, location: Parameters<Store['findCardAt']>[0]): Card | null {
-  const sql = 'SELECT * FROM card WHERE external_id = ? AND platform = ? AND channel = ? ORDER BY ordinal LIMIT 1';
+  const sql = `SELECT * FROM card WHERE external_id = ? AND platform = ? AND channel = ? AND NOT is_copy
+    ORDER BY ordinal LIMIT 1`;
   const row = connection.select<CardRow>(sql).get(location.externalId, location.platform, location.channel);
   return row === undefined ? null : toCard(row);
 }
@@ -182,6 +214,7 @@ function toCard(row: CardRow): Card {
     attempts: row.attempts,
     notBefore: row.not_before,
     lastFailure: row.last_failure,
+    ...(row.is_copy === 1 && { isCopy: true }),
   };
 }
 

@@ -40,6 +40,7 @@ export const EMPTY_STORE: Store = {
   changeIncident: rejectWrite,
   appendTimeline: rejectWrite,
   addCard: rejectWrite,
+  addCopies: rejectWrite,
   touchCard: rejectWrite,
   requeueCard: rejectWrite,
   recordDelivery: rejectWrite,

@@ -54,12 +54,14 @@ interface IncidentRow {
   readonly reopens: number;
   readonly summary: string | null;
   readonly is_retitled: number;
+  readonly earlier_severity: IncidentSeverity | null | undefined;
   /** JSON. Undefined in an older database, which a read-only connection does not migrate. */
   readonly write_up: string | null | undefined;
 }
 
 const WRITE_UP = z.object({
-  cause: z.string(),
+  cause: z.string().nullable(),
+  isSummaryDrafted: z.literal(true).optional(),
   followUps: z.array(z.object({ text: z.string(), owner: z.string().nullable() })),
   saved: z.object({ at: z.number(), by: z.string() }).nullable(),
 });
@@ -148,7 +150,8 @@ export function storeIncidentChange(
   const { incident, entry } = changed.value;
   connection.run(
     `UPDATE incident SET title = ?, severity = ?, state = ?, lead = ?, acknowledged_at = ?, acknowledged_by = ?, mitigated_at = ?, mitigated_by = ?,
-      resolved_at = ?, resolved_by = ?, reopens = ?, summary = ?, is_retitled = ?, write_up = ? WHERE id = ?`,
+      resolved_at = ?, resolved_by = ?, reopens = ?, summary = ?, is_retitled = ?, write_up = ?, earlier_severity = ?
+      WHERE id = ?`,
     incident.title.toWellFormed(),
     incident.severity,
     incident.state,
@@ -160,6 +163,7 @@ export function storeIncidentChange(
     incident.summary,
     Number(incident.isRetitled === true),
     incident.writeUp === undefined ? null : JSON.stringify(incident.writeUp),
+    incident.earlierSeverity ?? null,
     incident.id,
   );
   const leadUpSequences =
@@ -247,6 +251,7 @@ function toIncident(connection: Connection, row: IncidentRow): Incident {
     reopens: row.reopens,
     summary: row.summary,
     ...(row.is_retitled === 1 && { isRetitled: true }),
+    ...(row.earlier_severity != null && { earlierSeverity: row.earlier_severity }),
     ...(writeUp !== undefined && { writeUp }),
     runs: runs.map(({ id }) => id),
   };

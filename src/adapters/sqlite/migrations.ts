@@ -337,8 +337,17 @@ function migrateToVersion13(database: Database): void {
   convertProblemRecords(database);
 }
 
+/** The messages of the notes that are corrected already are edited, so that they lose their text. */
+const ADD_COPIES = `
+ALTER TABLE card ADD COLUMN is_copy INTEGER NOT NULL DEFAULT 0;
+UPDATE card SET revision = revision + 1
+  WHERE external_id IS NOT NULL AND platform <> 'console' AND subject_sequence IN (SELECT corrects FROM timeline);
+`;
+
 /** It also locks out Lockstep 0.8.0, which knows neither the comparison of a host nor a failed update. */
 function migrateToVersion14(database: Database): void {
+  database.exec(ADD_COPIES);
+  database.exec('ALTER TABLE incident ADD COLUMN earlier_severity TEXT');
   convertInstanceRecords(database);
 }
 

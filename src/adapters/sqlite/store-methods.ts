@@ -12,6 +12,7 @@ import {
   findCardAtMessage,
   findCardRow,
   insertCard,
+  insertCopies,
   listCardsBySubject,
   listDueCards,
 } from './cards.ts';
@@ -40,7 +41,7 @@ import {
   markAbortRequested,
 } from './runs.ts';
 import { writeStepIntent, writeStepOutcome } from './step-rows.ts';
-import { type ChainHead, findEntry, findHead, insertEntries, countEntries, listEntries } from './timeline.ts';
+import { type ChainHead, findHead, insertEntries, countEntries, listShownEntries } from './timeline.ts';
 
 /** `headFile` is omitted for a database whose head is not saved after each commit, such as a copy. */
 export function createStoreMethods(connection: Connection, headFile?: HeadFile): Omit<Store, 'close'> {
@@ -89,12 +90,13 @@ export function createStoreMethods(connection: Connection, headFile?: HeadFile):
         },
         (added) => added.at(-1) ?? null,
       ),
-    findTimelineEntry: (sequence) => read(() => findEntry(connection, sequence)),
-    listTimeline: (query) => read(() => listEntries(connection, query)),
+    findTimelineEntry: (sequence) => read(() => listShownEntries(connection, { sequences: [sequence] })[0] ?? null),
+    listTimeline: (query) => read(() => listShownEntries(connection, query)),
     countTimeline: (query) => read(() => countEntries(connection, query)),
     timelineHead: () => read(() => findHead(connection)),
 
     addCard: (card) => commit(() => insertCard(connection, card)),
+    addCopies: (...copies) => commit(() => insertCopies(connection, ...copies)),
     findCard: (id) => read(() => findCardRow(connection, id)),
     listCards: (subject) => read(() => listCardsBySubject(connection, subject)),
     findCardAt: (location) => read(() => findCardAtMessage(connection, location)),

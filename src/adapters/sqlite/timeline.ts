@@ -8,6 +8,7 @@ import type { FindingKind } from '../../domain/finding/finding-kinds.ts';
 import type { EntryPayload } from '../../domain/timeline/event-payloads.ts';
 import { computeEntryHash, GENESIS, type ChainLink } from '../../domain/timeline/timeline-chain.ts';
 import {
+  hasUserText,
   pickExtras,
   type NewTimelineEntry,
   type TimelineEntry,
@@ -17,7 +18,8 @@ import {
 import type { MemberState } from '../../domain/cluster/member-state.ts';
 import { META_KEYS } from '../../ports/meta-keys.ts';
 import type { TimelineQuery } from '../../ports/store.ts';
-import { insertThreadReplies } from './cards.ts';
+import { withholdText } from '../../messages/withheld-text.ts';
+import { bumpCorrectedCards, insertThreadReplies } from './cards.ts';
 import type { Connection } from './connection.ts';
 import { buildFilter, type Filter, LIST } from './filter.ts';
 import { writeMeta } from './meta.ts';
@@ -81,6 +83,7 @@ export function insertEntries(
     );
     insertEntry(connection, added);
     insertThreadReplies(connection, added);
+    if (added.corrects !== undefined) bumpCorrectedCards(connection, added.corrects);
     head = added;
     return added;
   });
@@ -208,6 +211,17 @@ export function listEntries(connection: Connection, query: TimelineQuery): reado
     .select<TimelineRow>(sql)
     .all(...values, query.limit ?? -1)
     .map(toEntry);
+}
+
+/** Like `listEntries`, but leaves out the users' texts that a later entry has taken back. */
+export function listShownEntries(connection: Connection, query: TimelineQuery): readonly TimelineEntry[] {
+  const entries = listEntries(connection, query);
+  const first = entries.find(hasUserText);
+  if (first === undefined || query.verbatim === true) return entries;
+  const sql = 'SELECT corrects FROM timeline WHERE sequence > ? AND corrects IS NOT NULL';
+  const rows = connection.select<Pick<TimelineRow, 'corrects'>>(sql).all(first.sequence);
+  const corrected = new Set(rows.map(({ corrects }) => corrects));
+  return entries.map((entry) => (corrected.has(entry.sequence) && hasUserText(entry) ? withholdText(entry) : entry));
 }
 
 export function countEntries(connection: Connection, query: Omit<TimelineQuery, 'limit'>): number {

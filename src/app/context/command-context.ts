@@ -8,6 +8,7 @@ import type { Person } from '../../domain/common/person.ts';
 import { computeBackoffMs } from '../../domain/time/backoff.ts';
 import { raceWithAbort } from '../../ports/abortable.ts';
 import type { Address, ChatPort, DeliveryResult, RenderedMessage } from '../../ports/chat.ts';
+import { recordCopies } from '../../ports/record-copies.ts';
 import type { AppDeps } from './deps.ts';
 import { UNBOUND, type Place } from './place.ts';
 
@@ -77,7 +78,9 @@ export function createCommandContext({
   async function post(rendered: RenderedMessage, thread: string | null): Promise<string | null> {
     const nonce = deps.ids.messageId();
     const delivery = await deliverPublicly(rendered, () => chat.post({ ...address, thread }, rendered, nonce));
-    return delivery.kind === 'delivered' ? delivery.externalId : null;
+    if (delivery.kind !== 'delivered') return null;
+    await recordCopies(deps, rendered, { ...address, thread }, [delivery.externalId, ...(delivery.fileIds ?? [])]);
+    return delivery.externalId;
   }
   return {
     deps,

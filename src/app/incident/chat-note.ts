@@ -74,8 +74,7 @@ export async function addChatNote(ctx: CommandContext, note: ChatNote): Promise<
   await refreshIncidentCards(deps.store, target.cluster.name);
   deps.outbox.kick();
   const about = target.incident ?? target.run ?? target.cluster.name;
-  const kind = target.incident === null ? (target.run === null ? 'cluster' : 'run') : 'incident';
-  const content = formatNoteAdded({ cluster: target.cluster.name, kind, name: about }, entry?.sequence ?? null);
+  const content = formatNoteAdded({ ...target, cluster: target.cluster.name }, entry?.sequence ?? null);
   await ctx.replyPrivately({
     message: message(content, 'neutral', [text(content), nextCommand(`timeline ${about}`)]),
     data: null,

@@ -198,7 +198,7 @@ function acceptUnlessMistyped(
   return typo === null ? ok({ incident, freeText, isImplied: true }) : err(renderProblem(typo));
 }
 
-function buildLine({ command, rest = '' }: IncidentSelector, id: string): string {
+function buildLine({ command, rest = '' }: Pick<IncidentSelector, 'command' | 'rest'>, id: string): string {
   return [command, id, rest].filter((part) => part !== '').join(' ');
 }
 
@@ -289,9 +289,9 @@ function mentionedIncidentError(ids: readonly string[], other: string, { command
   });
 }
 
-function ambiguousIncidentError(
+export function ambiguousIncidentError(
   candidates: readonly Incident[],
-  selector: IncidentSelector,
+  selector: Omit<IncidentSelector, 'acceptedStates'>,
   suggestedId = '<incident>',
 ): RenderedMessage {
   return renderRefusal(formatWhichIncidentTitle(), {

@@ -8,6 +8,7 @@ import { reportSavedMessage, reportTextMessage } from '../../chat/views/report.t
 import { formatPerson } from '../../domain/common/person.ts';
 import { unprefixedCommand } from '../../domain/common/rich-text.ts';
 import { toSingleLine } from '../../domain/common/truncate.ts';
+import type { IncidentChange } from '../../domain/incident/incident-machine.ts';
 import type { Incident } from '../../domain/incident/incident.ts';
 import {
   listTooLongFields,
@@ -48,6 +49,8 @@ export interface ReportEdit {
   readonly texts: Partial<WriteUpText>;
   /** The last timeline entry when the form was opened. Null for a typed command, whose author may have seen no text. */
   readonly openedAfter: number | null;
+  /** The follow-ups in `texts` join those of the report. */
+  readonly addsFollowUps?: boolean;
 }
 
 /** Replies with the reason, and returns true, if the user may not save these texts. */
@@ -79,12 +82,18 @@ export function listLengthErrors(texts: Partial<WriteUpText>): Readonly<Record<s
 export async function saveReport(ctx: CommandContext, before: Incident, edit: ReportEdit): Promise<void> {
   const { deps } = ctx;
   const current = await loadWriteUp(deps, before);
+  const { addsFollowUps = false } = edit;
   const edits = parseEdits(edit.texts, current);
   if (before.writeUp?.saved && Object.keys(edits).length === 0) {
     ctx.confirmSaved?.();
     return replyWithResult(ctx, REPORT_FORM.unchanged(before), before, []);
   }
-  const { incident, sequence } = await storeReport(ctx, before, current, edits);
+  const { incident, sequence } = await storeReport(ctx, before, {
+    kind: 'report',
+    title: current.title,
+    edits,
+    addsFollowUps,
+  });
   ctx.confirmSaved?.();
   deps.outbox.kick();
   const earlier = await deps.store.listTimeline({
@@ -93,7 +102,8 @@ export async function saveReport(ctx: CommandContext, before: Incident, edit: Re
     until: sequence - 1,
   });
   const describeReplaced = (field: WriteUpField): readonly string[] => {
-    const entry = field in edits ? findLastEdit(earlier, field) : undefined;
+    const isReplaced = field in edits && !(field === 'followUps' && addsFollowUps);
+    const entry = isReplaced ? findLastEdit(earlier, field) : undefined;
     const isKnown = edit.openedAfter === null && entry?.actor === formatPerson(ctx.person);
     return entry === undefined || isKnown ? [] : [REPORT_FORM.replaced(field, entry)];
   };
@@ -115,12 +125,11 @@ function parseEdits({ title, summary, cause, followUps }: Partial<WriteUpText>, 
 async function storeReport(
   { deps, person }: CommandContext,
   { id }: Incident,
-  draft: WriteUp,
-  edits: Partial<WriteUp>,
+  change: IncidentChange,
 ): Promise<{ readonly incident: Incident; readonly sequence: number }> {
   const changed = await deps.store.changeIncident({
     incident: id,
-    change: { kind: 'report', draft, edits },
+    change,
     attribution: { at: deps.clock.nowMs(), by: formatPerson(person) },
   });
   if (changed.kind !== 'changed') throw new Error(`the store refused the report of incident ${id}`);

@@ -4,7 +4,7 @@ import { parseJson } from '../../domain/common/json.ts';
 import type { Incident } from '../../domain/incident/incident.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { HOUR_MS } from '../../domain/time/units.ts';
-import { isByLockstep, type TimelineEntry } from '../../domain/timeline/timeline.ts';
+import { hasUserText, type TimelineEntry } from '../../domain/timeline/timeline.ts';
 import { META_KEYS } from '../../ports/meta-keys.ts';
 import type { Store } from '../../ports/store.ts';
 
@@ -22,7 +22,7 @@ export async function findLeadAccount(store: Store, { id, lead }: Incident): Pro
 
 export async function findLatestNote(store: Store, { id }: Incident): Promise<TimelineEntry | undefined> {
   const notes = await store.listTimeline({ incident: id, kind: 'note' });
-  return notes.findLast((note) => note.says === undefined && note.run === null && !isByLockstep(note));
+  return notes.findLast((note) => note.says === undefined && note.run === null && hasUserText(note));
 }
 
 /** A run that ended longer than this before an incident is not named as a possible cause. */

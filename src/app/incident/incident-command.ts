@@ -11,7 +11,6 @@ import {
 } from '../../domain/incident/incident.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import { formatPerson } from '../../domain/common/person.ts';
-import { formatDefaultIncidentTitle } from '../../messages/incidents/lifecycle.ts';
 import { formatClusterChoice, formatMissingArgument, quoteInput } from '../../messages/answers/parse-errors.ts';
 import { SELF_WORDS } from '../../messages/input-words.ts';
 import { toSingleLine } from '../../domain/common/truncate.ts';
@@ -32,6 +31,8 @@ import {
   addIncidentNote,
   openIncident,
 } from './incidents.ts';
+import { correctClusterNote, findVisibleEntry } from './notes.ts';
+import { hasUserText } from '../../domain/timeline/timeline.ts';
 import { listIncidents } from './list-incidents.ts';
 import { findImpliedCluster, listLocalClusters } from '../context/cluster-lookup.ts';
 import { findMistypedCluster } from '../parser/mistyped-cluster.ts';
@@ -191,8 +192,7 @@ async function handleOpen(ctx: CommandContext, args: IncidentArgs): Promise<void
   const target = { cluster: cluster.name, line, explicitLine: `${line} ${cluster.name}` };
   const typo = args.cluster === null ? findMistypedCluster(visible, args.text ?? '', target) : null;
   if (typo !== null) return replyWithProblem(ctx, typo);
-  const title = (named === null ? args.text : named.title) ?? formatDefaultIncidentTitle(cluster.name);
-  await openIncident(ctx, cluster, { title, severity: args.severity });
+  await openIncident(ctx, cluster, { title: named === null ? args.text : named.title, severity: args.severity });
 }
 
 /** Finds the cluster of a member whose name starts the title, as in `m2 is down`, if only one cluster has it. */
@@ -258,15 +258,36 @@ function askForText(ctx: CommandContext, action: 'note' | 'title', { incident }:
 }
 
 async function handleNote(ctx: CommandContext, args: IncidentArgs): Promise<void> {
+  if (args.corrects !== null) return handleCorrection(ctx, args, args.corrects);
   const found = await resolveIncident(ctx, args, UNRESOLVED_STATES);
   if (found === null) return;
   if (found.freeText === null) return askForText(ctx, 'note', found);
-  await addIncidentNote(ctx, found.incident, {
-    text: found.freeText,
-    agoMs: args.ago,
-    corrects: args.corrects,
-    severity: args.severity,
-  });
+  await addIncidentNote(ctx, found.incident, { text: found.freeText, agoMs: args.ago, corrected: null }, args.severity);
+}
+
+/** The entry selects its incident, however long ago that was resolved. */
+async function handleCorrection(ctx: CommandContext, args: IncidentArgs, sequence: number): Promise<void> {
+  const corrected = await findVisibleEntry(ctx, sequence);
+  const note = { text: args.text, agoMs: args.ago, corrected };
+  if (corrected?.incident === null && args.incident === null && hasUserText(corrected))
+    return correctClusterNote(ctx, corrected, note);
+  const own = corrected?.incident ?? null;
+  const isNamedInText = own !== null && args.text?.startsWith(own) === true;
+  const incident = args.incident ?? (isNamedInText ? null : own);
+  const found = await resolveIncident(ctx, { ...args, incident }, UNRESOLVED_STATES);
+  if (found === null) return;
+  const { id } = found.incident;
+  // An incident's timeline includes the entries that led up to it.
+  if (corrected === null || (await ctx.deps.store.countTimeline({ incident: id, sequences: [sequence] })) === 0) {
+    const text = `The timeline of incident ${id} has no entry ${sequence}.`;
+    return replyWithProblem(ctx, { code: 'bad-argument', text, next: unprefixedCommand(`timeline ${id}`) });
+  }
+  if (found.freeText === null && !hasUserText(corrected)) {
+    const text = `Entry ${sequence} shows no text that a user has written, so there is nothing to take back.`;
+    const next = unprefixedCommand(`incident note ${id} --corrects ${sequence} <text>`);
+    return replyWithProblem(ctx, { code: 'missing-argument', text, next });
+  }
+  await addIncidentNote(ctx, found.incident, { ...note, text: found.freeText }, args.severity);
 }
 
 /** Returns null after replying with the reason why no incident could be selected. */

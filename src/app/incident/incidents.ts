@@ -7,7 +7,7 @@ import { incidentAnswer, incidentData } from '../../chat/views/incident.ts';
 import { requireIncidentId, type ClusterName } from '../../domain/common/ids.ts';
 import type { Problem } from '../../domain/common/problem.ts';
 import { formatPerson, toPrincipal } from '../../domain/common/person.ts';
-import { lxdCommand, unprefixedCommand } from '../../domain/common/rich-text.ts';
+import { lxdCommand } from '../../domain/common/rich-text.ts';
 import type { Diagnosis } from '../../domain/diagnosis/types.ts';
 import { INCIDENT_TRANSITIONS, type IncidentChange } from '../../domain/incident/incident-machine.ts';
 import {
@@ -20,14 +20,12 @@ import {
 } from '../../domain/incident/incident.ts';
 import type { IncidentCause } from '../../domain/incident/lead-up.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
-import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
 import {
   formatAlsoChanged,
   formatIncidentChanged,
   formatIncidentOpened,
   formatIncidentState,
   formatInvalidIncidentTransition,
-  formatNoteAdded,
   formatNoteNotAddedTitle,
   formatOtherIncidentOpen,
   formatSeverityAfterOpen,
@@ -35,7 +33,7 @@ import {
 } from '../../messages/answers/incidents.ts';
 import { formatRefusedActionTitle } from '../../messages/answers/refusal-titles.ts';
 import { formatFindingName } from '../../advice/finding-advice.ts';
-import { formatRecoveryIncidentTitle } from '../../messages/incidents/lifecycle.ts';
+import { formatDefaultIncidentTitle, formatRecoveryIncidentTitle } from '../../messages/incidents/lifecycle.ts';
 import type { Address } from '../../ports/chat.ts';
 import type { OpenIncidentRequest } from '../../ports/store.ts';
 import { limitReplies } from '../context/audience.ts';
@@ -53,7 +51,7 @@ import {
   warrantsIncident,
 } from '../../domain/incident/incident-record.ts';
 import { findLatestNote, saveLeadAccount } from './handover.ts';
-import { refreshIncidentCards } from '../problems/record-probe.ts';
+import { type Note, storeNote } from './notes.ts';
 import { INCIDENT_CARD } from '../../messages/cards/incident.ts';
 import { changeFollowers } from './shared-card.ts';
 import { findLastResolved, loadIncidentRecord, updateIncidentRecord } from '../problems/stored-incident-record.ts';
@@ -127,33 +125,44 @@ export function buildIncidentRequest(
 }
 
 /**
- * A requested severity also applies to an incident that is reopened. It can raise that of an open incident, but does not
- * lower it, because the user may not know about that incident.
+ * Opens a new incident unless the cluster has an unresolved one. A requested severity applies to a mitigated incident.
+ * It can raise that of an open one, but does not lower it, because the user may not know about that incident.
  */
 export async function openIncident(
   ctx: CommandContext,
   cluster: ClusterConfig,
-  { title, severity }: { readonly title: string; readonly severity: IncidentSeverity | null },
+  { title, severity }: { readonly title: string | null; readonly severity: IncidentSeverity | null },
 ): Promise<void> {
-  const details = { title, severity: severity ?? 'major', origin: 'person' } as const;
+  const details = {
+    title: title ?? formatDefaultIncidentTitle(cluster.name),
+    severity: severity ?? 'major',
+    origin: 'person',
+    isUnrelated: true,
+  } as const;
   const refusal = findRoleRefusal(ctx.person, 'operate', cluster);
   if (refusal !== null) return refuse(ctx, formatRefusedActionTitle('open-incident', cluster.name), refusal);
   const opened = await ctx.deps.store.openIncident(buildOpenIncidentRequest(ctx, cluster, details));
   if (opened.kind !== 'opened') await takeOutages(ctx, opened.incident, opened.kind);
   ctx.deps.outbox.kick();
   const { id } = opened.incident;
-  // The title is truncated to fit on one line of a card, so record the full text as a note.
-  if (details.title.length > MAX_TITLE_LENGTH) {
-    await addIncidentNote(ctx, opened.incident, { text: details.title, agoMs: null, corrects: null });
+  // A long title is truncated, and an open incident keeps its own, so a note has the text.
+  if (title !== null && (opened.kind === 'joined' || title.length > MAX_TITLE_LENGTH)) {
+    await storeNote(
+      ctx,
+      { cluster: cluster.name, run: null, incident: id },
+      { text: title, agoMs: null, corrected: null },
+    );
   }
   const location = await findCardLink(ctx, { kind: 'incident', incident: id });
-  const differs = severity !== null && severity !== opened.incident.severity;
-  const applies = differs && (opened.kind === 'reopened' || isMoreSevere(severity, opened.incident.severity));
-  const incident = applies ? await storeSeverity(ctx, opened.incident, severity, null) : opened.incident;
+  const isRaisedByDefault = opened.kind === 'reopened' && isMoreSevere(details.severity, opened.incident.severity);
+  const wanted = isRaisedByDefault ? details.severity : severity;
+  const differs = wanted !== null && wanted !== opened.incident.severity;
+  const applies = differs && (opened.kind === 'reopened' || isMoreSevere(wanted, opened.incident.severity));
+  const incident = applies ? await storeSeverity(ctx, opened.incident, wanted, null) : opened.incident;
   const summary = formatIncidentOpened(opened.kind, incident);
   await replyWithIncident(
     ctx,
-    differs ? `${summary} ${formatSeverityAfterOpen(incident, severity)}` : summary,
+    differs ? `${summary} ${formatSeverityAfterOpen(incident, wanted)}` : summary,
     incident,
     location ?? [],
   );
@@ -342,68 +351,17 @@ async function setSeverityAndReply(
   await replyWithIncident(ctx, `${summary} ${formatSeverityChanged(changed, incident.severity)}`, changed);
 }
 
-export interface IncidentNote {
-  readonly text: string;
-  /** How long ago the event that the note describes happened, in ms. */
-  readonly agoMs: number | null;
-  /** Sequence number of the entry that this note corrects. */
-  readonly corrects: number | null;
-  /** The incident's new severity, if the note changes it. */
-  readonly severity?: IncidentSeverity | null;
-}
-
-export async function addIncidentNote(ctx: CommandContext, incident: Incident, note: IncidentNote): Promise<void> {
-  const { deps } = ctx;
-  const refusal = findRoleRefusal(
-    ctx.person,
-    note.severity ? 'operate' : 'intervene',
-    requireCluster(deps, incident.cluster),
-  );
+export async function addIncidentNote(
+  ctx: CommandContext,
+  incident: Incident,
+  note: Note,
+  severity: IncidentSeverity | null = null,
+): Promise<void> {
+  const role = severity === null ? 'intervene' : 'operate';
+  const refusal = findRoleRefusal(ctx.person, role, requireCluster(ctx.deps, incident.cluster));
   if (refusal !== null) return refuse(ctx, formatNoteNotAddedTitle(), refusal);
-  const corrected = note.corrects === null ? null : await deps.store.findTimelineEntry(note.corrects);
-  if (note.corrects !== null && (corrected === null || !(await belongsToIncident(ctx, incident, corrected)))) {
-    return replyWithProblem(ctx, {
-      code: 'bad-argument',
-      text: `The timeline of incident ${incident.id} has no entry ${note.corrects}.`,
-      next: unprefixedCommand(`timeline ${incident.id}`),
-    });
-  }
-  const now = deps.clock.nowMs();
-  const [entry] = await deps.store.appendTimeline(
-    [
-      {
-        // A correction takes the timestamp of the corrected entry, unless `--ago` is given.
-        happenedAt: note.agoMs === null ? (corrected?.happenedAt ?? now) : now - note.agoMs,
-        kind: 'note',
-        cluster: incident.cluster,
-        run: null,
-        incident: incident.id,
-        member: corrected?.member ?? null,
-        actor: formatPerson(ctx.person),
-        text: note.text,
-        evidence: null,
-        ...(note.corrects === null ? {} : { corrects: note.corrects }),
-      },
-    ],
-    now,
-  );
-  await refreshIncidentCards(deps.store, incident.cluster);
-  deps.outbox.kick();
-  const summary = formatNoteAdded(
-    { cluster: incident.cluster, kind: 'incident', name: incident.id },
-    entry?.sequence ?? null,
-  );
-  await setSeverityAndReply(ctx, summary, incident, note.severity ?? null);
-}
-
-/** Whether the entry is in the incident's timeline, which includes the entries that led up to the incident. */
-async function belongsToIncident(
-  { deps }: CommandContext,
-  { id }: Incident,
-  { sequence, incident }: TimelineEntry,
-): Promise<boolean> {
-  if (incident === id) return true;
-  return (await deps.store.listTimeline({ incident: id })).some((entry) => entry.sequence === sequence);
+  const summary = await storeNote(ctx, { cluster: incident.cluster, run: null, incident: incident.id }, note);
+  await setSeverityAndReply(ctx, summary, incident, severity);
 }
 
 async function replyWithIncident(

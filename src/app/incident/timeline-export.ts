@@ -11,7 +11,7 @@ import { err, ok, type Result } from '../../domain/common/result.ts';
 import { addRunDowntimes, type RecordedRun } from '../../domain/incident/run-downtimes.ts';
 import { movesInstances } from '../../domain/run/instance-causes.ts';
 import type { Run } from '../../domain/run/run.ts';
-import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
+import { hasUserText, type TimelineEntry } from '../../domain/timeline/timeline.ts';
 import { findInstanceRecord } from '../../engine/execution/stored-instance-record.ts';
 import type { FileAttachment } from '../../ports/chat.ts';
 import type { TimelineQuery } from '../../ports/store.ts';
@@ -146,6 +146,11 @@ async function findStatesBefore({ store, clusters }: ExportDeps, period: Timelin
     }),
   );
   return starts.length === 0 ? 0 : Math.min(...starts);
+}
+
+/** Returns the `quotes` of a message that shows these entries. */
+export function listQuotes(entries: readonly TimelineEntry[]): readonly number[] {
+  return entries.filter(hasUserText).map(({ sequence }) => sequence);
 }
 
 /** Renders the export. The error is the reason why rendering failed, or null if no image renderer is available. */

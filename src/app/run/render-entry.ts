@@ -9,7 +9,7 @@ import { isByLockstep, type TimelineEntry } from '../../domain/timeline/timeline
 import { omitNamedInstances } from '../../messages/cards/problem-lines.ts';
 import { formatTimelineSubject, TIMELINE_CARD } from '../../messages/cards/timeline.ts';
 import { formatImpact } from '../../messages/impact.ts';
-import type { FileAttachment, RenderedMessage } from '../../ports/chat.ts';
+import type { RenderedMessage } from '../../ports/chat.ts';
 import {
   buildCommandActions,
   buildAcceptActions,
@@ -21,7 +21,7 @@ import type { AppDeps } from '../context/deps.ts';
 import { buildEditReportActions, buildIncidentAction } from '../incident/incident-actions.ts';
 import { loadRecord } from '../problems/stored-record.ts';
 import { findOngoingOutage } from '../problems/stored-outages.ts';
-import { loadIncidentSubject, MAX_FILE_ENTRIES, renderExportFile } from '../incident/timeline-export.ts';
+import { listQuotes, loadIncidentSubject, MAX_FILE_ENTRIES, renderExportFile } from '../incident/timeline-export.ts';
 import { loadPackaging } from '../status/run-history.ts';
 import {
   asksForAcknowledgment,
@@ -53,14 +53,13 @@ export async function renderEntry(
     ? await loadAcknowledgeActions(deps, entry, platform)
     : buildActions(deps, entry, platform);
   const view = { entry, run, impact: await loadImpact(deps, entry), actions };
-  const files = postsReport(entry) ? await renderReportFiles(deps, entry) : [];
   return {
     message:
       (platform === 'console' ? null : warningMessage(view)) ??
       (entry.kind === 'watch-said' ? alertMessage : eventMessage)(view, pkg),
     data: null,
     calls: await loadMentions(deps, entry, run),
-    ...(files.length === 0 ? {} : { files }),
+    ...(postsReport(entry) ? await renderReport(deps, entry) : {}),
     // The card of the run or the incident also shows the event.
     ...(entry.run === null && entry.incident === null ? {} : { interim: true }),
   };
@@ -87,12 +86,17 @@ function postsReport({ kind, says }: TimelineEntry): boolean {
   return kind === 'incident-resolved' || says?.[0]?.code === 'incident-report';
 }
 
-async function renderReportFiles(deps: RenderDeps, entry: TimelineEntry): Promise<readonly FileAttachment[]> {
+async function renderReport(
+  deps: RenderDeps,
+  entry: TimelineEntry,
+): Promise<Pick<RenderedMessage, 'files' | 'quotes'>> {
   const incident = entry.incident === null ? null : await deps.store.findIncident(entry.incident);
-  if (incident === null) return [];
-  const file = await renderExportFile({}, await loadIncidentSubject(deps, incident), 'html');
+  if (incident === null) return {};
+  const subject = await loadIncidentSubject(deps, incident);
+  const file = await renderExportFile({}, subject, 'html');
   const caption = TIMELINE_CARD.report(formatTimelineSubject('incident', incident.id));
-  return file.ok ? [{ ...file.value, caption }] : [];
+  const quotes = listQuotes(subject.entries.map((ordered) => ordered.entry));
+  return file.ok ? { files: [{ ...file.value, caption }], quotes } : {};
 }
 
 /** In a shared outage, Acknowledge is that of the card that stands for all its clusters. */

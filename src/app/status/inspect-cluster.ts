@@ -58,7 +58,9 @@ export async function inspectCluster(
       return card;
     },
     async closeProgress() {
-      if (card === null || (await deps.chats.get(ctx.address.platform)?.remove?.(ctx.address, card)) === true) return;
+      if (card === null) return;
+      const removal = await deps.chats.get(ctx.address.platform)?.remove?.(ctx.address, card);
+      if (removal?.kind === 'delivered') return;
       await ctx.edit(card, { message: probeFinishedMessage(cluster.name), data: null });
     },
   };

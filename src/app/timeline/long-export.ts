@@ -38,20 +38,29 @@ async function listEntryOutlines(store: Store, query: TimelineQuery): Promise<re
   return pages.toReversed().flat();
 }
 
-export function streamExportFile(store: Store, outline: ReportSubject, format: TextFormat): StreamedFile {
-  return { name: buildReportFileName(outline, format), text: streamText(store, RENDERERS[format](outline)) };
+export function streamExportFile(
+  store: Store,
+  outline: ReportSubject,
+  format: TextFormat,
+  { verbatim = false }: TimelineQuery,
+): StreamedFile {
+  const text = streamText(RENDERERS[format](outline), (outlines) => loadDetails(store, outlines, { verbatim }));
+  return { name: buildReportFileName(outline, format), text };
 }
 
-async function* streamText(store: Store, rendering: Rendering): AsyncGenerator<string> {
+async function* streamText(
+  rendering: Rendering,
+  load: (outlines: Details) => Promise<Details>,
+): AsyncGenerator<string> {
   let step = rendering.next();
   while (!step.done) {
     if (typeof step.value === 'string') yield step.value;
-    step = rendering.next(typeof step.value === 'string' ? NO_DETAILS : await loadDetails(store, step.value));
+    step = rendering.next(typeof step.value === 'string' ? NO_DETAILS : await load(step.value));
   }
 }
 
-async function loadDetails(store: Store, outlines: Details): Promise<Details> {
-  const found = await store.listTimeline({ sequences: outlines.entries.map(({ sequence }) => sequence) });
+async function loadDetails(store: Store, outlines: Details, query: TimelineQuery): Promise<Details> {
+  const found = await store.listTimeline({ ...query, sequences: outlines.entries.map(({ sequence }) => sequence) });
   const bySequence = new Map(found.map((entry) => [entry.sequence, entry]));
   return {
     entries: outlines.entries.map(({ sequence }) => requireKept(bySequence.get(sequence))),

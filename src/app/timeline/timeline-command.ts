@@ -24,6 +24,7 @@ import { suggest } from '../parser/suggest.ts';
 import { chooseRun } from '../run/choose-run.ts';
 import {
   renderExportFile,
+  listQuotes,
   loadReportSubject,
   loadRuns,
   MAX_FILE_ENTRIES,
@@ -195,7 +196,7 @@ async function postCard(ctx: CommandContext, target: TimelineTarget): Promise<vo
     chartFile: chart?.name ?? null,
   });
   const data = timelineData(shown.entries.slice(-MAX_DATA_ENTRIES));
-  await ctx.post(chart === null ? { message, data } : { message, data, files: [chart] });
+  await ctx.post({ message, data, quotes: listQuotes(shown.entries), ...(chart !== null && { files: [chart] }) });
 }
 
 /**
@@ -214,7 +215,9 @@ async function postFile(ctx: CommandContext, target: TimelineTarget, format: Rep
   const all = await store.countTimeline(target.query);
   // A standalone console has no other users to block, so it exports all entries.
   const isLong = all > MAX_FILE_ENTRIES && isStandaloneConsole(chats);
-  const subject = await (isLong ? loadOutline(ctx.deps, target, target.query) : loadNewest(ctx, target));
+  // Only JSON can be checked against the hashes, and a console's user can read the database anyway.
+  const query = { ...target.query, verbatim: format === 'json' && ctx.address.platform === 'console' };
+  const subject = await (isLong ? loadOutline(ctx.deps, target, query) : loadNewest(ctx, { ...target, query }));
   const data = timelineData(await store.listTimeline({ ...target.query, limit: MAX_DATA_ENTRIES }));
   const describe = (file: string, bytes: number | null): Message =>
     fileMessage({
@@ -232,7 +235,7 @@ async function postFile(ctx: CommandContext, target: TimelineTarget, format: Rep
       next: target.next,
     });
   if (isLong && format !== 'png') {
-    const streamedFile = streamExportFile(store, subject, format);
+    const streamedFile = streamExportFile(store, subject, format, query);
     await ctx.post({ message: describe(streamedFile.name, null), data, streamedFile });
     return;
   }
@@ -245,7 +248,13 @@ async function postFile(ctx: CommandContext, target: TimelineTarget, format: Rep
     });
     return;
   }
-  await ctx.post({ message: describe(file.value.name, file.value.bytes.byteLength), data, files: [file.value] });
+  const quotes = listQuotes(subject.entries.map(({ entry }) => entry));
+  await ctx.post({
+    message: describe(file.value.name, file.value.bytes.byteLength),
+    data,
+    files: [file.value],
+    quotes,
+  });
 }
 
 /** Lets other commands run between the stages of an export. */

@@ -60,7 +60,10 @@ const UNAMBIGUOUS: readonly RegExp[] = [
   // A sentence, in which only its form tells the secret from a word, as in "a password is required".
   new RegExp(String.raw`((?:${SECRET_WORD}): )(?=[a-z]\S{0,80}\d|\d{1,80}[a-z]\S{4})${TYPED}`, 'gi'),
   new RegExp(String.raw`(${PASSWORD}(?: (?:is|was|to)(?: now)?)?:? )(?:${MIXED}|(?<! to )${NUMBERED})${TYPED}`, 'gm'),
-  new RegExp(String.raw`(\b(?:[Ll]ogin|[Cc]redentials|[Cc]reds)(?: is| are|:)? [\w.-]{1,40}[/:])${MIXED}${TYPED}`, 'g'),
+  new RegExp(
+    String.raw`(\b(?:[Ll]ogin|[Cc]redentials|[Cc]reds)(?: (?:is|are)|:)? [\w.-]{1,40}[/:])${MIXED}${TYPED}`,
+    'g',
+  ),
 ];
 
 /** These can also match a word of a sentence, which a log line can afford to lose. */

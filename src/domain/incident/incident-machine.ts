@@ -12,6 +12,7 @@ import type { IncidentEvent } from '../timeline/event-payloads.ts';
 import type { UnrenderedEntry } from '../timeline/timeline.ts';
 import {
   buildIncidentEntry,
+  hasEditedSummary,
   hasUserTitle,
   isMoreSevere,
   type Incident,
@@ -19,14 +20,14 @@ import {
   type IncidentState,
   type Attribution,
 } from './incident.ts';
-import { WRITE_UP_FIELDS, type WriteUp } from './write-up.ts';
+import { joinFollowUps, WRITE_UP_FIELDS, type WriteUp } from './write-up.ts';
 
 export type IncidentChange =
   /** `why` is a sentence for the timeline, or null. */
   | { readonly kind: 'acknowledge'; readonly why?: string | null }
   | { readonly kind: 'mitigate'; readonly why: string | null }
   | { readonly kind: 'resolve'; readonly summary: string | null; readonly remaining?: string }
-  /** `severity` replaces that of the incident if it is reopened for a more severe problem. */
+  /** `severity` replaces that of the incident until it is resolved, and afterward too if it is higher. */
   | {
       readonly kind: 'reopen';
       readonly why: string | null;
@@ -36,8 +37,15 @@ export type IncidentChange =
   /** Replaces the summary of a resolved incident. */
   | { readonly kind: 'summarize'; readonly summary: string }
   | { readonly kind: 'title'; readonly title: string }
-  /** Saves the report. A field that is not in `edits` keeps its stored text, or at the first save that of `draft`. */
-  | { readonly kind: 'report'; readonly draft: WriteUp; readonly edits: Partial<WriteUp> }
+  /** Saves the report. A field that is not in `edits` keeps its stored text, or stays a draft. */
+  | {
+      readonly kind: 'report';
+      /** The title that the report shows, unless a user has set one since. */
+      readonly title: string;
+      readonly edits: Partial<WriteUp>;
+      /** The follow-ups in `edits` join the stored ones. */
+      readonly addsFollowUps?: boolean;
+    }
   /** Lockstep replaces its own title, because it has learned more. */
   | { readonly kind: 'rename'; readonly title: string }
   | { readonly kind: 'lead'; readonly who: string }
@@ -108,6 +116,8 @@ function buildTransition(incident: Incident, change: IncidentChange, attribution
           state: 'resolved',
           resolved: attribution,
           summary: chooseSummary(incident, change.summary, attribution),
+          severity: getPeakSeverity(incident),
+          earlierSeverity: undefined,
           ...revertToDraft(incident),
         },
         {
@@ -120,7 +130,7 @@ function buildTransition(incident: Incident, change: IncidentChange, attribution
     case 'reopen':
       return apply(
         {
-          severity: change.severity ?? incident.severity,
+          ...(change.severity && { severity: change.severity, earlierSeverity: getPeakSeverity(incident) }),
           state: 'open',
           mitigated: null,
           resolved: null,
@@ -143,16 +153,16 @@ function buildTransition(incident: Incident, change: IncidentChange, attribution
         { code: 'incident-title', incident: id, title: change.title },
       );
     case 'report': {
-      const { title, summary, cause, followUps } = mergeReport(incident, change);
-      const edited = WRITE_UP_FIELDS.filter((field) => field in change.edits);
-      return apply(
-        {
-          ...(edited.includes('title') && { title, isRetitled: true }),
-          summary: summary === '' ? null : summary,
-          writeUp: { cause, followUps, saved: attribution },
-        },
-        { code: 'incident-report', incident: id, title, summary, cause, followUps, edited },
-      );
+      const edits = mergeFollowUps(incident, change);
+      const edited = WRITE_UP_FIELDS.filter((field) => field in edits);
+      const title = hasUserTitle(incident) ? incident.title : change.title;
+      return apply(applyEdits(incident, edits, attribution), {
+        code: 'incident-report',
+        incident: id,
+        title,
+        ...edits,
+        edited,
+      });
     }
     case 'rename': {
       // A user may have named the incident since Lockstep read it.
@@ -170,7 +180,7 @@ function buildTransition(incident: Incident, change: IncidentChange, attribution
     case 'severity': {
       const { severity, why } = change;
       const code = isMoreSevere(incident.severity, severity) ? 'incident-deescalated' : 'incident-worsened';
-      return apply({ severity }, { code, incident: id, severity, why });
+      return apply({ severity, earlierSeverity: undefined }, { code, incident: id, severity, why });
     }
     default:
       return assertNever(change);
@@ -178,8 +188,12 @@ function buildTransition(incident: Incident, change: IncidentChange, attribution
 }
 
 /** Monitoring's sentence does not replace the summary of a report that a user has edited. */
-function chooseSummary({ summary, writeUp }: Incident, given: string | null, { by }: Attribution): string | null {
-  return by === 'lockstep' && writeUp !== undefined ? summary : (given ?? summary);
+function chooseSummary(incident: Incident, given: string | null, { by }: Attribution): string | null {
+  return by === 'lockstep' && hasEditedSummary(incident) ? incident.summary : (given ?? incident.summary);
+}
+
+function getPeakSeverity({ severity, earlierSeverity = severity }: Incident): IncidentSeverity {
+  return isMoreSevere(earlierSeverity, severity) ? earlierSeverity : severity;
 }
 
 /** A report that was saved earlier does not cover how the incident ended. */
@@ -187,13 +201,26 @@ function revertToDraft({ writeUp }: Incident): Partial<Incident> {
   return writeUp === undefined ? {} : { writeUp: { ...writeUp, saved: null } };
 }
 
-/** The stored text wins over the draft, because another user may have saved the report since the draft was made. */
-function mergeReport(incident: Incident, { draft, edits }: Extract<IncidentChange, { kind: 'report' }>): WriteUp {
-  const { title, summary, writeUp } = incident;
+/** The lists are joined here, because another user may have saved a follow-up since the report was read. */
+function mergeFollowUps(
+  { writeUp }: Incident,
+  { edits, addsFollowUps = false }: Extract<IncidentChange, { kind: 'report' }>,
+): Partial<WriteUp> {
+  if (!addsFollowUps || edits.followUps === undefined) return edits;
+  return { ...edits, followUps: joinFollowUps(writeUp?.followUps ?? [], edits.followUps) };
+}
+
+function applyEdits(incident: Incident, edits: Partial<WriteUp>, saved: Attribution): Partial<Incident> {
+  const {
+    title,
+    summary,
+    cause = incident.writeUp?.cause ?? null,
+    followUps = incident.writeUp?.followUps ?? [],
+  } = edits;
+  const isSummaryDrafted = summary === undefined && !hasEditedSummary(incident);
   return {
-    ...draft,
-    ...(hasUserTitle(incident) && { title }),
-    ...(writeUp !== undefined && { summary: summary ?? '', cause: writeUp.cause, followUps: writeUp.followUps }),
-    ...edits,
+    ...(title !== undefined && { title, isRetitled: true }),
+    ...(summary !== undefined && { summary: summary === '' ? null : summary }),
+    writeUp: { cause, followUps, saved, ...(isSummaryDrafted && { isSummaryDrafted }) },
   };
 }

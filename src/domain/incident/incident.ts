@@ -44,7 +44,11 @@ interface IncidentLocation {
 }
 
 /** The incident has the title and the summary itself, because other commands set them too. */
-interface StoredWriteUp extends Pick<WriteUp, 'cause' | 'followUps'> {
+interface StoredWriteUp extends Pick<WriteUp, 'followUps'> {
+  /** Null while Lockstep drafts it. */
+  readonly cause: string | null;
+  /** Set until a user changes the summary in the report. */
+  readonly isSummaryDrafted?: true | undefined;
   /** Null while the report is a draft. */
   readonly saved: Attribution | null;
 }
@@ -72,6 +76,8 @@ export interface Incident extends NewIncident {
   readonly summary: string | null;
   /** Set if a user has replaced its title. */
   readonly isRetitled?: true;
+  /** While a less severe relapse lasts, the severity that the incident gets back when it is resolved. */
+  readonly earlierSeverity?: IncidentSeverity | undefined;
   /** Absent until a user has edited the report. */
   readonly writeUp?: StoredWriteUp;
   /** Linked runs, oldest first. */
@@ -109,6 +115,10 @@ export function hasUserTitle({ origin, isRetitled }: Incident): boolean {
   return origin === 'person' || isRetitled === true;
 }
 
+export function hasEditedSummary({ writeUp }: Incident): boolean {
+  return writeUp !== undefined && writeUp.isSummaryDrafted !== true;
+}
+
 /** Returns whether a problem at `now` should reopen this resolved incident instead of creating a new one. */
 export function isWithinReopenGrace(incident: Incident, now: number, graceMs: number | null): boolean {
   return graceMs !== null && incident.resolved !== null && now - incident.resolved.at <= graceMs;
@@ -143,9 +153,10 @@ export function matchIncident(
   const implied = requested.origin === 'watch' ? ({ isImplied: true } as const) : {};
   // A user who requests a run has not asked to reopen the incident.
   const attribution = requested.origin === 'person' ? requested.opened : { ...requested.opened, by: 'lockstep' };
-  // `incident open` raises the severity afterward, with a timeline entry of its own.
-  const isRaised = requested.origin !== 'person' && isMoreSevere(requested.severity, previous.severity);
-  const severity = isRaised ? { severity: requested.severity } : {};
+  // An alert calls people by its own severity. `incident open` sets one afterward, with a timeline entry of its own.
+  const isRaised = requested.origin === 'recover' && isMoreSevere(requested.severity, previous.severity);
+  const isOwn = requested.origin === 'watch' && requested.severity !== previous.severity;
+  const severity = isRaised || isOwn ? { severity: requested.severity } : {};
   return { kind: 'reopens', incident: previous, attribution, why: requested.title, ...implied, ...severity };
 }
 

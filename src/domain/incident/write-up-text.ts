@@ -16,7 +16,7 @@ export const MAX_FIELD_LENGTHS: Readonly<Record<WriteUpField, number>> = {
 };
 
 export function toWriteUpText({ title, summary, cause, followUps }: WriteUp): WriteUpText {
-  return { title, summary, cause, followUps: followUps.map(formatFollowUp).join('\n') };
+  return { title, summary, cause, followUps: formatFollowUps(followUps) };
 }
 
 /** Removes the differences that a chat client makes to a text that its user has not touched. */
@@ -29,8 +29,8 @@ export function listTooLongFields(texts: Partial<WriteUpText>): readonly WriteUp
   return WRITE_UP_FIELDS.filter((field) => (texts[field] ?? '').length > MAX_FIELD_LENGTHS[field]);
 }
 
-function formatFollowUp({ text, owner }: FollowUp): string {
-  return owner === null ? text : `${text} (@${owner})`;
+export function formatFollowUps(followUps: readonly FollowUp[]): string {
+  return followUps.map(({ text, owner }) => (owner === null ? text : `${text} (@${owner})`)).join('\n');
 }
 
 /** Bullets, numbers and empty checkboxes. */
@@ -38,10 +38,10 @@ const LIST_MARKERS = /^(?:(?:[-*+\u2013\u2014]|\d{1,2}[.)]|\[ ?\])(?:\s+|$)|[\u2
 
 /** The ways to name an owner. The first is the documented one, and the only one that is formatted. */
 const OWNER_PATTERNS: readonly RegExp[] = [
-  // Replace the PSU (@Ada)
-  /^(?<text>.*\S)\s*\(@(?<owner>[^()\s][^()]{0,79})\)\.?$/,
-  // Replace the PSU (owner: Ada)
-  /^(?<text>.*\S)\s*\(owner:\s*@?(?<owner>[^()\s][^()]{0,79})\)\.?$/i,
+  // Replace the PSU (@Ada) by Friday
+  /^(?<text>.*)\(@(?<owner>[^()\s][^()]{0,79})\)(?:\.$)?(?<rest>.*)$/,
+  // Replace the PSU (owner: Ada) by Friday
+  /^(?<text>.*)\(owner:\s*@?(?<owner>[^()\s][^()]{0,79})\)(?:\.$)?(?<rest>.*)$/i,
   // Replace the PSU - @Ada
   /^(?<text>.*\S)\s[-\u2013\u2014]\s@(?<owner>[^()\s]{1,80})$/,
   // @Ada Lovelace: Replace the PSU
@@ -66,7 +66,9 @@ function stripListMarkers(line: string): string {
 function parseFollowUp(line: string): FollowUp {
   for (const pattern of OWNER_PATTERNS) {
     const groups = pattern.exec(line)?.groups;
-    const text = stripListMarkers(groups?.['text'] ?? '');
+    const before = groups?.['text']?.trimEnd() ?? '';
+    const rest = groups?.['rest'] ?? '';
+    const text = stripListMarkers(before === '' ? rest.replace(/^[:,]/, '') : before + rest);
     if (text !== '') return { text, owner: groups?.['owner']?.trim().replace(/(?<=[\s,])@+(?=\p{L})/gu, '') ?? null };
   }
   return { text: line, owner: null };

@@ -17,6 +17,13 @@ export interface WriteUp {
 export const WRITE_UP_FIELDS = ['title', 'summary', 'cause', 'followUps'] as const;
 export type WriteUpField = (typeof WRITE_UP_FIELDS)[number];
 
+/** A follow-up that is added again keeps its place, and gets the owner that it now names. */
+export function joinFollowUps(earlier: readonly FollowUp[], added: readonly FollowUp[]): readonly FollowUp[] {
+  const isNew = ({ text }: FollowUp): boolean => !earlier.some((followUp) => followUp.text === text);
+  const updated = earlier.map((old) => added.find(({ text, owner }) => text === old.text && owner !== null) ?? old);
+  return [...updated, ...added.filter(isNew)];
+}
+
 /** Returns the last of the entries in which a user wrote the field. */
 export function findLastEdit(entries: readonly TimelineEntry[], field: WriteUpField): TimelineEntry | undefined {
   return entries.findLast((entry) => !isByLockstep(entry) && listEditedFields(entry).includes(field));

@@ -488,11 +488,17 @@ interface WatchChangedEvent {
   readonly code: 'watch-changed';
 }
 
+/** A user has taken back the entry that this one corrects, and has written nothing in its place. */
+interface TakenBackEvent {
+  readonly code: 'taken-back';
+}
+
 export type EntryPayload =
   | RunEvent
   | IncidentEvent
   | WatchEvent
   | WatchChangedEvent
+  | TakenBackEvent
   | ImpactEvent
   | ProblemClosedEvent
   | LogExcerptEvent;
@@ -521,13 +527,13 @@ export type IncidentEvent = { readonly incident: IncidentId } & (
   | { readonly code: 'incident-unacknowledged' }
   | { readonly code: 'incident-summary'; readonly why: string }
   | { readonly code: 'incident-title'; readonly title: string }
-  /** A user has saved the report. It has the whole text, of which the user changed the `edited` fields. */
+  /** A user has saved the report. It has the title, and the `edited` fields. */
   | {
       readonly code: 'incident-report';
       readonly title: string;
-      readonly summary: string;
-      readonly cause: string;
-      readonly followUps: readonly { readonly text: string; readonly owner: string | null }[];
+      readonly summary?: string;
+      readonly cause?: string;
+      readonly followUps?: readonly { readonly text: string; readonly owner: string | null }[];
       readonly edited: readonly ('title' | 'summary' | 'cause' | 'followUps')[];
     }
   | { readonly code: 'incident-report-reminder' }

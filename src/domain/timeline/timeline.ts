@@ -118,6 +118,8 @@ export interface TimelineEntry extends NewTimelineEntry {
   /** Hex SHA-256 of the previous hash and the canonical JSON of this entry. */
   readonly hash: string;
   readonly previousHash: string;
+  /** Set if its user's text has been taken back, and is left out here. The hash covers the original text. */
+  readonly isWithheld?: true;
 }
 
 /** Builds an entry in which Lockstep itself reports on a cluster. It names no run, incident or member. */
@@ -142,6 +144,14 @@ export function buildOwnEntry(
 
 export function isByLockstep({ actor }: Pick<NewTimelineEntry, 'actor'>): boolean {
   return actor === 'lockstep';
+}
+
+/** Whether the entry shows a text that a correction takes back: a user's note, or what a user said of an incident. */
+export function hasUserText(entry: TimelineEntry): boolean {
+  const [payload] = entry.says ?? [];
+  if (isByLockstep(entry) || entry.isWithheld === true) return false;
+  if (payload === undefined) return entry.kind === 'note';
+  return 'incident' in payload && ('title' in payload || ('why' in payload && payload.why !== null));
 }
 
 /** Returns the member state that the entry reports, as observed by a probe or a step. Null if it reports none. */

@@ -3,7 +3,8 @@ import { toDisplayName } from '../../domain/common/person.ts';
 import type { ClusterName, IncidentId } from '../../domain/common/ids.ts';
 import type { IncidentChange } from '../../domain/incident/incident-machine.ts';
 import type { Incident, IncidentSeverity, IncidentState } from '../../domain/incident/incident.ts';
-import { inflect, listTruncated } from '../../text/grammar.ts';
+import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
+import { inflect, joinSentences, listTruncated } from '../../text/grammar.ts';
 import { formatTimelineSubject } from '../cards/timeline.ts';
 
 type IncidentRef = Pick<Incident, 'id' | 'cluster' | 'state'>;
@@ -69,18 +70,26 @@ export function formatNoteNotAddedTitle(): string {
   return 'Note not added';
 }
 
-interface NoteSubject {
+interface NoteSubject extends Pick<TimelineEntry, 'run' | 'incident'> {
   readonly cluster: ClusterName;
-  readonly kind: 'cluster' | 'run' | 'incident';
-  readonly name: string;
 }
 
 /** `entry` is the note's sequence number, or null if it is unknown. */
-export function formatNoteAdded({ cluster, kind, name }: NoteSubject, entry: number | null): string {
-  const subject = formatTimelineSubject(kind, name);
+export function formatNoteAdded({ cluster, run, incident }: NoteSubject, entry: number | null): string {
+  const kind = incident === null ? (run === null ? 'cluster' : 'run') : 'incident';
+  const subject = formatTimelineSubject(kind, incident ?? run ?? cluster);
   const about = kind === 'cluster' ? subject : `${subject} on ${cluster}`;
   return `Added the note to the timeline of ${about}${entry === null ? '' : ` as entry ${entry}`}.`;
 }
+
+export const TAKEN_BACK = {
+  entry: () => 'Took back a text.',
+  reply: ({ sequence, says }: TimelineEntry) =>
+    joinSentences(
+      `Took back the text of entry ${sequence}. Lockstep removes it from its messages, and deletes the timelines and reports with it that it has posted.`,
+      says === undefined ? null : 'If the title or the report still has that text, replace it with "incident report".',
+    ),
+} as const;
 
 export function buildResolveDialog({ id }: Pick<Incident, 'id'>): { readonly title: string; readonly label: string } {
   return { title: `Resolve incident ${id}`, label: 'What was the cause, and what fixed it?' };

@@ -17,7 +17,7 @@ const FIELD_HINTS: Readonly<Record<WriteUpField, string>> = {
   title: 'What happened, in one line.',
   summary: 'What users noticed, and what fixed it.',
   cause: 'Why it happened.',
-  followUps: 'One per line, with the owner at the end: Replace the PSU (@Ada).',
+  followUps: 'One per line, with its owner: Replace the PSU (@Ada).',
 };
 
 export const REPORT_FORM = {

@@ -28,7 +28,7 @@ export function formatIncidentEvent(event: IncidentEvent): string {
     case 'incident-title':
       return `New title of incident ${incident}: ${event.title}`;
     case 'incident-report':
-      return `Saved the report of incident ${incident}.\n${formatLabeledFields(toWriteUpText(event))}`;
+      return `${formatReportSaved(incident)}\n${formatLabeledFields(toWriteUpText({ ...EMPTY_FIELDS, ...event }))}`;
     case 'incident-report-reminder':
       return REPORT_FORM.reminder(incident);
     case 'incident-lead':
@@ -40,6 +40,12 @@ export function formatIncidentEvent(event: IncidentEvent): string {
     default:
       return assertNever(event);
   }
+}
+
+const EMPTY_FIELDS = { summary: '', cause: '', followUps: [] } as const;
+
+export function formatReportSaved(incident: string): string {
+  return `Saved the report of incident ${incident}.`;
 }
 
 function formatReasonSuffix(reason: string | null): string {

@@ -12,6 +12,7 @@ import type { TimelineEntry, TimelineKind } from '../../domain/timeline/timeline
 import type { MemberState } from '../../domain/cluster/member-state.ts';
 import { toVisibleLine } from '../../domain/common/escape-text.ts';
 import { formatStepNote as noteWords } from '../runs/step.ts';
+import { formatReportSaved } from '../incidents/lifecycle.ts';
 import { formatEntryNumbers } from '../entries.ts';
 import type { DurationRange } from '../../domain/time/units.ts';
 import type { ReportSubject, TimeRange } from '../../domain/incident/report-subject.ts';
@@ -117,6 +118,11 @@ export function formatReportRange({ entries, range }: ReportSubject): string {
   if (range === null) return 'No entries.';
   const count = entries.length === 1 ? 'One entry' : `${entries.length} entries`;
   return `${count} from ${shortTime(range.from)} to ${shortTime(range.to)} (${formatDuration(range.to - range.from)}).`;
+}
+
+/** A report's log leaves out the text of its earlier saves, which its author has replaced. */
+export function formatLogText({ says, text }: TimelineEntry): string {
+  return says?.[0]?.code === 'incident-report' ? formatReportSaved(says[0].incident) : text;
 }
 
 /** Returns the annotations of an entry, such as `happened after 01:15:30Z` or `recorded 5 min later`. */

@@ -3,7 +3,12 @@
  * record shows, and leaves the story to the lead. The caller escapes the text.
  */
 import type { ProblemKind } from '../../domain/diagnosis/problem-sources.ts';
-import { hasUserTitle, type Incident, isResolvedAutomatically } from '../../domain/incident/incident.ts';
+import {
+  hasEditedSummary,
+  hasUserTitle,
+  type Incident,
+  isResolvedAutomatically,
+} from '../../domain/incident/incident.ts';
 import { listDowntimes } from '../../domain/incident/instance-downtime.ts';
 import { findStart, listCauses } from '../../domain/incident/post-mortem.ts';
 import type { ProblemRow } from '../../domain/incident/problem-rows.ts';
@@ -24,14 +29,13 @@ import { formatMinute, formatRoundedRange } from './rounding.ts';
 
 export function buildWriteUp(subject: ReportSubject, incident: Incident): WriteUp {
   const { summary, writeUp } = incident;
-  const title = hasUserTitle(incident) ? incident.title : shortenTitle(incident.title);
-  if (writeUp !== undefined)
-    return { title, summary: summary ?? '', cause: writeUp.cause, followUps: writeUp.followUps };
   return {
-    title,
-    summary: findUserSummary(subject, incident) ?? draftSummary(subject, incident),
-    cause: draftCause(subject, incident),
-    followUps: [],
+    title: hasUserTitle(incident) ? incident.title : shortenTitle(incident.title),
+    summary: hasEditedSummary(incident)
+      ? (summary ?? '')
+      : (findUserSummary(subject, incident) ?? draftSummary(subject, incident)),
+    cause: writeUp?.cause ?? draftCause(subject, incident),
+    followUps: writeUp?.followUps ?? [],
   };
 }
 

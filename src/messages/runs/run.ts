@@ -168,6 +168,7 @@ const NON_RUN_CODES: Readonly<Record<Exclude<EntryPayload, RunEvent>['code'], tr
   reminder: true,
   'more-of-kind': true,
   'watch-changed': true,
+  'taken-back': true,
   impact: true,
   'problem-closed': true,
 };

@@ -6,7 +6,7 @@ import { isHealthyKind } from '../../domain/finding/finding.ts';
 import type { ReportSubject } from '../../domain/incident/report-subject.ts';
 import { MINUTE_MS } from '../../domain/time/units.ts';
 import { isByLockstep, type TimelineEntry, type TimelineKind } from '../../domain/timeline/timeline.ts';
-import { formatReportEntryText } from '../../messages/report/common.ts';
+import { formatLogText, formatReportEntryText } from '../../messages/report/common.ts';
 import { CHART_MESSAGES } from '../../messages/report/page.ts';
 import { isoTime } from '../../text/time.ts';
 import { escapeXml } from '../escape-xml.ts';
@@ -77,7 +77,7 @@ export interface Mark {
 }
 
 export function renderMark({ entry, shape, place }: Mark): string {
-  const title = `#${entry.sequence} ${isoTime(entry.happenedAt)} ${formatReportEntryText(entry)}`;
+  const title = `#${entry.sequence} ${isoTime(entry.happenedAt)} ${formatReportEntryText({ text: formatLogText(entry) })}`;
   return `<g data-entry="${entry.sequence}" data-at="${isoTime(entry.happenedAt)}"><title>${escapeXml(title)}</title>${renderShape(shape, place)}</g>`;
 }
 

@@ -56,6 +56,10 @@ export const SLACK_CODES: Readonly<Record<string, readonly string[]>> = {
     'file_uploads_except_images_disabled', 'missing_argument', 'snippet_too_large', 'storage_limit_reached',
     'unknown_snippet_type', 'unknown_subtype',
   ],
+  'files.delete': [
+    ...COMMON_CODES,
+    'cant_delete_file', 'delete_not_allowed', 'file_deleted', 'file_deleting_disabled', 'file_not_found',
+  ],
   'files.completeUploadExternal': [
     ...COMMON_CODES,
     'channel_not_found', 'channels_limit_exceeded', 'file_not_found', 'file_type_not_allowed', 'file_update_failed',

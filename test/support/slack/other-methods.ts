@@ -200,6 +200,14 @@ function completeUpload({ world, args, method }: MethodContext): Json {
   return { ok: true, files: uploads.map(({ file }) => ({ id: file.id, title: file.title, name: file.name })) };
 }
 
+function deleteFile({ world, args }: MethodContext): Json {
+  const id = asText(args['file']);
+  if (!world.files.delete(id)) return errorResponse('file_not_found');
+  for (const { files } of world.messages) files.splice(0, files.length, ...files.filter((file) => file.id !== id));
+  world.signal.changed();
+  return { ok: true };
+}
+
 function openConnection(context: MethodContext): Json {
   return { ok: true, url: context.newSocketUrl() };
 }
@@ -219,5 +227,6 @@ export const OTHER_METHODS: Readonly<Record<string, Method>> = {
   'views.publish': { scopes: [], run: viewsPublish },
   'files.getUploadURLExternal': { scopes: ['files:write'], run: getUploadUrl },
   'files.completeUploadExternal': { scopes: ['files:write'], run: completeUpload },
+  'files.delete': { scopes: ['files:write'], run: deleteFile },
   'apps.connections.open': { scopes: ['connections:write'], appToken: true, run: openConnection },
 };

@@ -1,0 +1,58 @@
+/** What follows an incident does not inherit its severity or its title, and its report follows the evidence. */
+import { expect, test } from 'vitest';
+import { injectFault, repairHost } from '../../tools/explorer/hosts.ts';
+import { startTeam } from './team.ts';
+
+const listSeverities = (team, name: string) =>
+  team.events.filter(({ event }) => event === name).map(({ severity }) => severity);
+
+async function repair(team, ...members: readonly string[]): Promise<void> {
+  for (const name of members) repairHost(team.sites.prod, team.sites.prod.member(name));
+  await team.watch(6);
+}
+
+test('a minor relapse of a critical incident pages nobody until it gets worse', async () => {
+  const team = await startTeam('prod');
+  const site = team.sites.prod;
+  for (const name of ['m2', 'm3']) injectFault(site, site.member(name), 'crash');
+  await team.watch(3);
+  await repair(team, 'm2', 'm3');
+  expect(await team.listIncidents()).toMatchObject([{ state: 'resolved', severity: 'critical' }]);
+
+  injectFault(site, site.member('m3'), 'crash');
+  await team.watch(3);
+  expect(listSeverities(team, 'incident.reopened')).toEqual(['minor']);
+  expect(listSeverities(team, 'incident.updated')).toEqual([]);
+
+  site.cutPower(['m3']);
+  await team.watch(4);
+  expect(listSeverities(team, 'incident.updated')).toEqual(['major']);
+  await repair(team, 'm3');
+  expect(await team.listIncidents()).toMatchObject([{ state: 'resolved', severity: 'critical', reopens: 1 }]);
+});
+
+test('incident open opens a new incident right after a minor one', async () => {
+  const team = await startTeam('prod');
+  injectFault(team.sites.prod, team.sites.prod.member('m2'), 'crash');
+  await team.watch(3);
+  await repair(team, 'm2');
+  await team.type('Ada', 'incident open prod "Customers cannot reach the shop"');
+  expect(await team.listIncidents()).toMatchObject([
+    { severity: 'minor', state: 'resolved' },
+    { title: 'Customers cannot reach the shop', severity: 'major', state: 'open' },
+  ]);
+});
+
+test('a follow-up during a partition leaves the summary and the cause to the final evidence', async () => {
+  const team = await startTeam('prod');
+  await team.watch(2);
+  injectFault(team.sites.prod, team.sites.prod.member('m3'), 'partition');
+  await team.watch(4);
+  await team.type('Ada', 'incident report --follow-up "Check the switch (@Ben) by 31 Jan"');
+  await repair(team, 'm3');
+  const { file } = team.messages.findLast((message) => message.file !== undefined);
+  expect(file).toContain('1 of 3 members was unavailable');
+  expect(file).toContain('m3 could not be reached over the network, but did not restart');
+  expect(file).toContain('Check the switch by 31 Jan');
+  expect(file).not.toContain('No owner');
+});
