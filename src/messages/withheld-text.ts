@@ -11,11 +11,12 @@ export function withholdText({ link: _link, ...entry }: TimelineEntry): Timeline
   const event = entry.says?.find(isIncidentEvent);
   if (event === undefined) return withheld;
   const payload = withholdEventText(event);
-  return { ...withheld, text: formatIncidentEvent(payload), says: [payload] };
+  const text = formatIncidentEvent(payload);
+  return { ...withheld, text: payload.code === 'incident-report' ? text + PLACEHOLDER : text, says: [payload] };
 }
 
 function withholdEventText(event: IncidentEvent): IncidentEvent {
   const { code, incident } = event;
-  if (code === 'incident-report') return { code, incident, title: PLACEHOLDER, edited: event.edited };
+  if (code === 'incident-report') return { code, incident, edited: event.edited };
   return { ...event, ...('title' in event && { title: PLACEHOLDER }), ...('why' in event && { why: PLACEHOLDER }) };
 }

@@ -132,6 +132,11 @@ describe('incident report', () => {
     expect((await load()).writeUp?.saved).not.toBeNull();
   });
 
+  test('incident resolve says whose summary it replaced', async () => {
+    await world.type('alice', 'incident report --summary careful');
+    expect(await typeForText('carol', 'incident resolve done')).toContain('replaced the summary that alice wrote');
+  });
+
   test('a long summary is shortened on the card', async () => {
     await world.type('alice', 'incident resolve', `incident report --summary "${'a line\n'.repeat(350)}"`);
     const card = await createCardRenderer(world.deps).render({ kind: 'incident', incident: id }, 'slack');

@@ -210,6 +210,13 @@ describe.each(['slack', 'discord'] as const)('the form in %s', (platform) => {
     });
   });
 
+  test('keeps a follow-up that was added while the form was open', async () => {
+    await openForm('ben');
+    await act(() => client.type('incident report --follow-up "by command"'));
+    expect(await save('ben', { 'Follow-ups': 'by form' })).not.toContain('Your text replaced');
+    expect((await load()).writeUp?.followUps.map(({ text }) => text)).toEqual(['by form', 'by command']);
+  });
+
   test('takes the longest texts, in which no mention comes alive', async () => {
     const hostile = '<!channel> @everyone <@&1> *a* [b](https://example.com) ``` <&> ';
     const fill = (length: number): string => `${hostile.repeat(50).slice(0, length - 1)}.`;

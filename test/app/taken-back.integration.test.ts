@@ -182,7 +182,7 @@ describe('in a console', () => {
     });
     expect(await world.store.findTimelineEntry(sequence)).toMatchObject({ text: '[taken back]' });
     expect(only(await world.type('alice', `incident note --corrects ${sequence}`), 'problem').text).toContain(
-      'nothing to take back',
+      'already been taken back',
     );
   });
 
@@ -202,6 +202,19 @@ describe('in a console', () => {
     );
     await world.type('alice', `incident note --corrects ${sequence}`);
     expect(JSON.stringify(await world.store.findTimelineEntry(sequence))).not.toMatch(/marmalade|chat\.example/);
+  });
+
+  test('a text of the report is taken back once it is replaced, and no other save has a copy', async () => {
+    const { world, incident, sequence } = await addNote();
+    const listExposed = async () => (await world.store.listTimeline({})).filter(({ text }) => text.includes(SECRET));
+    await world.type('alice', `incident note --corrects ${sequence}`, `incident title ${NOTE}`);
+    await world.type('alice', `incident report --follow-up "${NOTE}"`, 'incident report --follow-up other --cause x');
+    const exposed = await listExposed();
+    expect(exposed).toHaveLength(2);
+    const takeBack = exposed.map((entry) => `incident note --corrects ${entry.sequence}`);
+    for (const line of takeBack) expect(only(await world.type('alice', line), 'problem').text).toContain('still has');
+    await world.type('alice', `incident report ${incident} --title new --follow-up none`, ...takeBack);
+    expect(await listExposed()).toEqual([]);
   });
 
   test('a report does not repeat the text that an edit has replaced', async () => {

@@ -49,6 +49,16 @@ test.each([
   ['lxc storage set flex powerflex.user.password hunter2', 'lxc storage set flex powerflex.user.password [redacted]'],
   ['lxc remote add prod m1 --password swordfish', 'lxc remote add prod m1 --password [redacted]'],
   ['export DB_PASSWORD=swordfish first', 'export DB_PASSWORD=[redacted] first'],
+  [`the token is ghp_${'aB3'.repeat(12)}`, 'the token is [redacted]'],
+  [`vault login hvs.${'aB3'.repeat(12)}`, 'vault login [redacted]'],
+  [
+    `https://hooks.slack.com/services/T0/B0/${'aB3'.repeat(8)} failed`,
+    'https://hooks.slack.com/services/[redacted] failed',
+  ],
+  [`pro attach C1${'aB3'.repeat(9)}`, 'pro attach [redacted]'],
+  ['echo "root:swordfish" | chpasswd', 'echo "root:[redacted]" | chpasswd'],
+  ['{“password”: “swordfish”}', '{“password”: [redacted]}'],
+  ['https://ada:p@ss9Wx1@proxy:3128', 'https://ada:[redacted]@proxy:3128'],
   ['the password is hunter2', 'the password is [redacted]'],
   ['I changed the password to Hunter2abc today', 'I changed the password to [redacted] today'],
 ])('redacts %s', (text, expected) => {

@@ -97,6 +97,7 @@ export function unescapeInput(text: string): string {
   return text
     .replace(/<([^<>|]*)\|([^<>]*)>/g, (_, target: string, label: string) => {
       if (label === '') return target;
+      if (target.startsWith('@')) return `@${label.replace(/^@/, '')}`;
       const isLink = /^https?:/.test(target) && target.replace(/^https?:\/\//, '') !== label && target !== label;
       return isLink ? `${label} (${target})` : label;
     })

@@ -16,7 +16,15 @@ import {
   toWriteUpText,
   type WriteUpText,
 } from '../../domain/incident/write-up-text.ts';
-import { findLastEdit, WRITE_UP_FIELDS, type WriteUp, type WriteUpField } from '../../domain/incident/write-up.ts';
+import {
+  findLastEdit,
+  type FollowUp,
+  joinFollowUps,
+  listAddedFollowUps,
+  WRITE_UP_FIELDS,
+  type WriteUp,
+  type WriteUpField,
+} from '../../domain/incident/write-up.ts';
 import { formatRefusedActionTitle } from '../../messages/answers/refusal-titles.ts';
 import { REPORT_FORM } from '../../messages/answers/report-form.ts';
 import { buildWriteUp } from '../../messages/report/write-up.ts';
@@ -83,27 +91,23 @@ export async function saveReport(ctx: CommandContext, before: Incident, edit: Re
   const { deps } = ctx;
   const current = await loadWriteUp(deps, before);
   const { addsFollowUps = false } = edit;
-  const edits = parseEdits(edit.texts, current);
+  const since = { incident: before.id, after: edit.openedAfter ?? 0 };
+  // The author of a form has not seen the follow-ups that were added meanwhile.
+  const unseen = edit.openedAfter === null ? [] : listAddedFollowUps(await deps.store.listTimeline(since));
+  const edits = parseEdits(edit.texts, current, unseen);
   if (before.writeUp?.saved && Object.keys(edits).length === 0) {
     ctx.confirmSaved?.();
     return replyWithResult(ctx, REPORT_FORM.unchanged(before), before, []);
   }
-  const { incident, sequence } = await storeReport(ctx, before, {
-    kind: 'report',
-    title: current.title,
-    edits,
-    addsFollowUps,
-  });
+  const { incident, sequence } = await storeReport(ctx, before, { kind: 'report', edits, addsFollowUps });
   ctx.confirmSaved?.();
   deps.outbox.kick();
-  const earlier = await deps.store.listTimeline({
-    incident: incident.id,
-    after: edit.openedAfter ?? 0,
-    until: sequence - 1,
-  });
+  const earlier = await deps.store.listTimeline({ ...since, until: sequence - 1 });
   const describeReplaced = (field: WriteUpField): readonly string[] => {
-    const isReplaced = field in edits && !(field === 'followUps' && addsFollowUps);
-    const entry = isReplaced ? findLastEdit(earlier, field) : undefined;
+    const entry = field in edits ? findLastEdit(earlier, field) : undefined;
+    const isKept =
+      addsFollowUps || (entry !== undefined && unseen.length > 0 && listAddedFollowUps([entry]).length > 0);
+    if (field === 'followUps' && isKept) return [];
     const isKnown = edit.openedAfter === null && entry?.actor === formatPerson(ctx.person);
     return entry === undefined || isKnown ? [] : [REPORT_FORM.replaced(field, entry)];
   };
@@ -111,9 +115,13 @@ export async function saveReport(ctx: CommandContext, before: Incident, edit: Re
 }
 
 /** Leaves out what the report says already. A report always has a title. */
-function parseEdits({ title, summary, cause, followUps }: Partial<WriteUpText>, current: WriteUp): Partial<WriteUp> {
+function parseEdits(
+  { title, summary, cause, followUps }: Partial<WriteUpText>,
+  current: WriteUp,
+  unseen: readonly FollowUp[],
+): Partial<WriteUp> {
   const newTitle = toSingleLine(title ?? '');
-  const newFollowUps = followUps === undefined ? current.followUps : parseFollowUps(followUps);
+  const newFollowUps = followUps === undefined ? current.followUps : joinFollowUps(parseFollowUps(followUps), unseen);
   return {
     ...(newTitle !== '' && newTitle !== current.title && { title: newTitle }),
     ...(summary !== undefined && summary !== current.summary && { summary }),

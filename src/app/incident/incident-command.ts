@@ -33,6 +33,9 @@ import {
 } from './incidents.ts';
 import { correctClusterNote, findVisibleEntry } from './notes.ts';
 import { hasUserText } from '../../domain/timeline/timeline.ts';
+import { findFieldInUse } from '../../domain/incident/write-up.ts';
+import { TAKEN_BACK } from '../../messages/answers/incidents.ts';
+import { loadWriteUp } from './edit-report.ts';
 import { listIncidents } from './list-incidents.ts';
 import { findImpliedCluster, listLocalClusters } from '../context/cluster-lookup.ts';
 import { findMistypedCluster } from '../parser/mistyped-cluster.ts';
@@ -283,9 +286,16 @@ async function handleCorrection(ctx: CommandContext, args: IncidentArgs, sequenc
     return replyWithProblem(ctx, { code: 'bad-argument', text, next: unprefixedCommand(`timeline ${id}`) });
   }
   if (found.freeText === null && !hasUserText(corrected)) {
-    const text = `Entry ${sequence} shows no text that a user has written, so there is nothing to take back.`;
+    const text = corrected.isWithheld === true ? TAKEN_BACK.already(sequence) : TAKEN_BACK.impossible(sequence);
     const next = unprefixedCommand(`incident note ${id} --corrects ${sequence} <text>`);
     return replyWithProblem(ctx, { code: 'missing-argument', text, next });
+  }
+  const field = hasUserText(corrected)
+    ? findFieldInUse(corrected, await loadWriteUp(ctx.deps, found.incident))
+    : undefined;
+  if (field !== undefined) {
+    const next = unprefixedCommand(`incident report ${id}`);
+    return replyWithProblem(ctx, { code: 'bad-argument', text: TAKEN_BACK.inUse(sequence, field), next });
   }
   await addIncidentNote(ctx, found.incident, { ...note, text: found.freeText }, args.severity);
 }

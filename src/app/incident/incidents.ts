@@ -64,6 +64,8 @@ import { formatRemaining } from '../../messages/incidents/endings.ts';
 import { listCauseFindings } from '../../domain/problems/symptoms.ts';
 import { REPORT_POLICY } from '../status/probe-cluster.ts';
 import { loadRecord } from '../problems/stored-record.ts';
+import { findLastEdit } from '../../domain/incident/write-up.ts';
+import { REPORT_FORM } from '../../messages/answers/report-form.ts';
 import { MAX_FIELD_LENGTHS } from '../../domain/incident/write-up-text.ts';
 
 export const MAX_TITLE_LENGTH = MAX_FIELD_LENGTHS.title;
@@ -125,8 +127,8 @@ export function buildIncidentRequest(
 }
 
 /**
- * Opens a new incident unless the cluster has an unresolved one. A requested severity applies to a mitigated incident.
- * It can raise that of an open one, but does not lower it, because the user may not know about that incident.
+ * Opens a new incident unless the cluster has an unresolved one. The requested severity can raise that of the
+ * unresolved one, but does not lower it, because the user may not know about that incident.
  */
 export async function openIncident(
   ctx: CommandContext,
@@ -154,10 +156,9 @@ export async function openIncident(
     );
   }
   const location = await findCardLink(ctx, { kind: 'incident', incident: id });
-  const isRaisedByDefault = opened.kind === 'reopened' && isMoreSevere(details.severity, opened.incident.severity);
-  const wanted = isRaisedByDefault ? details.severity : severity;
-  const differs = wanted !== null && wanted !== opened.incident.severity;
-  const applies = differs && (opened.kind === 'reopened' || isMoreSevere(wanted, opened.incident.severity));
+  const wanted = details.severity;
+  const applies = isMoreSevere(wanted, opened.incident.severity);
+  const differs = applies || (severity !== null && severity !== opened.incident.severity);
   const incident = applies ? await storeSeverity(ctx, opened.incident, wanted, null) : opened.incident;
   const summary = formatIncidentOpened(opened.kind, incident);
   await replyWithIncident(
@@ -267,6 +268,7 @@ export async function changeIncident(
   const remaining = isEnding ? await findRemaining(ctx, incident) : null;
   const moment = { at: ctx.deps.clock.nowMs(), by: formatPerson(ctx.person) };
   const effective = await adaptToResolution(ctx, incident, change);
+  const replaced = await describeReplacedSummary(ctx, incident, change);
   // The others go first, because each would get a card of its own once this one is closed.
   const others =
     meansCard && INCIDENT_TRANSITIONS[change.kind].includes(incident.state)
@@ -286,7 +288,13 @@ export async function changeIncident(
     ctx.deps.outbox.kick();
     await setSeverityAndReply(
       ctx,
-      joinSentences(formatIncidentChanged(incident, effective.kind), formatAlsoChanged(others), remaining, remark),
+      joinSentences(
+        formatIncidentChanged(incident, effective.kind),
+        formatAlsoChanged(others),
+        replaced,
+        remaining,
+        remark,
+      ),
       changed.incident,
       severity,
     );
@@ -315,6 +323,16 @@ async function recordLead(
   return principal === null && person.platform !== 'console'
     ? 'Alerts mention the lead only if you name them with an @-mention.'
     : null;
+}
+
+async function describeReplacedSummary(
+  { deps }: CommandContext,
+  { id }: Incident,
+  change: IncidentChange,
+): Promise<string | null> {
+  if (change.kind !== 'resolve' || change.summary === null) return null;
+  const entry = findLastEdit(await deps.store.listTimeline({ incident: id }), 'summary');
+  return entry === undefined ? null : REPORT_FORM.replaced('summary', entry);
 }
 
 /** Monitoring often resolves an incident before the person who fixed it can say how. An edited report takes a summary too. */

@@ -60,7 +60,7 @@ export async function storeNote(
   deps.outbox.kick();
   return joinSentences(
     typed === null ? null : formatNoteAdded({ cluster, run, incident }, entry?.sequence ?? null),
-    corrected !== null && hasUserText(corrected) ? TAKEN_BACK.reply(corrected) : null,
+    corrected !== null && hasUserText(corrected) ? TAKEN_BACK.reply(corrected.sequence) : null,
   );
 }
 

@@ -183,7 +183,9 @@ function formatIncidentHeadline(view: IncidentView): string {
   const headline = selectHeadline(view);
   if (hasUserTitle(incident) && headline?.isApiDown !== true)
     return truncateSentences(incident.title, MAX_HEADLINE_LENGTH);
-  if (hasNoProblemLeft(owned) && !problems.some(({ isAlert }) => isAlert)) return INCIDENT_CARD.ending();
+  // A user who has reopened the incident on a healthy cluster does not think that the problem is gone.
+  const isEnding = hasNoProblemLeft(owned) && !owned.isLeftToUsers;
+  if (isEnding && !problems.some(({ isAlert }) => isAlert)) return INCIDENT_CARD.ending();
   return headline?.text ?? truncateSentences(incident.title, MAX_HEADLINE_LENGTH);
 }
 

@@ -31,15 +31,20 @@ const UNAMBIGUOUS: readonly RegExp[] = [
   /(^|\]: )(?=[\w+/]{0,76}[a-z])(?=[\w+/]{0,76}[A-Z])[A-Za-z0-9+/]{64,76}$/gm,
   // Join tokens, trust tokens and JSON web tokens are JSON objects in Base64.
   /()\beyJ[\w+/=.-]{20,}/g,
-  // A token of Slack, and a key of Ceph.
-  /()\b(?:(?:xox[a-z]|xapp)-\d[\w-]{9,}|AQ[A-Za-z0-9+/]{36}==)/g,
+  // A token of Slack, GitHub, GitLab or Vault, and a key of Ceph.
+  /()\b(?:(?:xox[a-z]|xapp)-\d[\w-]{9,}|(?:gh[opsu]_|github_pat_|glpat-|hvs\.)[\w-]{20,}|AQ[A-Za-z0-9+/]{36}==)/g,
+  /(\bhooks\.slack\.com\/services\/|\bdiscord\.com\/api\/webhooks\/|\bpro attach )(?=\S{0,80}\d)[\w/-]{20,}/g,
+  /(\becho ["']?[\w.-]{1,40}:)[^\s"']+(?=["']? ?\| ?(?:sudo )?chpasswd)/g,
   /(\bAuthorization: Basic |\bBasic (?=[\w+/=]{16})|\bBearer )(?=[\w+/.~-]{1,200}[\d=]|[a-z]{1,200}[A-Z])[\w+/=.~-]+/g,
-  /(:\/\/[^\s/:@]{0,200}:)[^\s/@]+(?=@)/g,
+  /(:\/\/[^\s/:@]{0,200}:)[^\s/]{1,200}(?=@)/g,
   /([?&](?:[\w-]{0,20}signature|sig)=)[^\s"'&\\]+/gi,
   // A setting that is named after its secret: in a URL, in JSON, as Go prints a map, or as a shell assigns it.
-  new RegExp(String.raw`([?&][\w.-]{0,40}(?:${SECRET_WORD})=|(?:${SECRET_WORD})\\?": ?)${VALUE}`, 'gi'),
+  new RegExp(String.raw`([?&][\w.-]{0,40}(?:${SECRET_WORD})=|(?:${SECRET_WORD})\\?["”]: ?)${VALUE}`, 'gi'),
   new RegExp(String.raw`(\w[._](?:${SECRET_WORD}):|\benvironment\.\w{1,80}:|\bpeers\.[\w-]{1,80}\.key:)${VALUE}`, 'gi'),
-  new RegExp(String.raw`((?:${SECRET_WORD})=(?!(?:true|false|yes|no)\b)|\benvironment=(?=\\?"map))${TYPED}`, 'gi'),
+  new RegExp(
+    String.raw`((?:${SECRET_WORD})=(?!(?:true|false|yes|no|none|null|expired|invalid|missing)\b)|\benvironment=(?=\\?"map))${TYPED}`,
+    'gi',
+  ),
   // Cloud-init data has spaces, so its end in a map is unknown.
   /(\b(?:user|vendor)-data:)#(?:\\.|[^"\\\n])*/g,
   // The commands that take a secret as an argument.
@@ -54,11 +59,11 @@ const UNAMBIGUOUS: readonly RegExp[] = [
     'g',
   ),
   new RegExp(
-    String.raw`(\bcurl(?: .{1,200}?)? (?:-u ?|--user[ =])["']?[^\s:]{1,80}:|\bmc alias set(?: \S{1,200}){3} )${TYPED}`,
+    String.raw`(\bcurl(?: [^,\n]{1,200}?)? (?:-u ?|--user[ =])["']?[^\s:]{1,80}:|\bmc alias set(?: \S{1,200}){3} )${TYPED}`,
     'g',
   ),
   // A sentence, in which only its form tells the secret from a word, as in "a password is required".
-  new RegExp(String.raw`((?:${SECRET_WORD}): )(?=[a-z]\S{0,80}\d|\d{1,80}[a-z]\S{4})${TYPED}`, 'gi'),
+  new RegExp(String.raw`((?:${SECRET_WORD}): )(?=[a-z][^\s-]{0,80}\d|\d{1,80}[a-z]\S{4})${TYPED}`, 'gi'),
   new RegExp(String.raw`(${PASSWORD}(?: (?:is|was|to)(?: now)?)?:? )(?:${MIXED}|(?<! to )${NUMBERED})${TYPED}`, 'gm'),
   new RegExp(
     String.raw`(\b(?:[Ll]ogin|[Cc]redentials|[Cc]reds)(?: (?:is|are)|:)? [\w.-]{1,40}[/:])${MIXED}${TYPED}`,
@@ -80,8 +85,8 @@ const SUSPECTED: readonly RegExp[] = [
   new RegExp(String.raw`(\b(?:password|secret): |--(?:${SECRET_WORD}) |--key[ =])${VALUE}`, 'gi'),
 ];
 
-/** What stands in for a secret in an instruction, such as `$TOKEN`, `<token>` or `PASSWORD`. */
-const PLACEHOLDER = /^["']?(?:\$\{?[A-Z_]+\}?|<[\w -]+>|PASSWORD|TOKEN|\*+|\.{3}|…)["']?[.,;:)]?$/;
+/** An empty value, or what stands in for a secret in an instruction, such as `$TOKEN`, `$(cat`, `<token>` or `PASSWORD`. */
+const PLACEHOLDER = /^["']?(?:|\$\{?[A-Z_]+\}?|\$\(.*|<[\w -]+>|PASSWORD|TOKEN|\*+|\.{3}|…)["']?[.,;:)]?$/;
 
 function applyPatterns(text: string, patterns: readonly RegExp[]): string {
   const redact = (match: string, kept: string): string => {

@@ -40,8 +40,6 @@ export type IncidentChange =
   /** Saves the report. A field that is not in `edits` keeps its stored text, or stays a draft. */
   | {
       readonly kind: 'report';
-      /** The title that the report shows, unless a user has set one since. */
-      readonly title: string;
       readonly edits: Partial<WriteUp>;
       /** The follow-ups in `edits` join the stored ones. */
       readonly addsFollowUps?: boolean;
@@ -153,16 +151,11 @@ function buildTransition(incident: Incident, change: IncidentChange, attribution
         { code: 'incident-title', incident: id, title: change.title },
       );
     case 'report': {
-      const edits = mergeFollowUps(incident, change);
+      const { edits, addsFollowUps } = change;
       const edited = WRITE_UP_FIELDS.filter((field) => field in edits);
-      const title = hasUserTitle(incident) ? incident.title : change.title;
-      return apply(applyEdits(incident, edits, attribution), {
-        code: 'incident-report',
-        incident: id,
-        title,
-        ...edits,
-        edited,
-      });
+      const payload = { code: 'incident-report', incident: id, ...edits, edited } as const;
+      const fields = applyEdits(incident, mergeFollowUps(incident, change), attribution);
+      return apply(fields, addsFollowUps === true ? { ...payload, addsFollowUps } : payload);
     }
     case 'rename': {
       // A user may have named the incident since Lockstep read it.

@@ -29,6 +29,25 @@ export function findLastEdit(entries: readonly TimelineEntry[], field: WriteUpFi
   return entries.findLast((entry) => !isByLockstep(entry) && listEditedFields(entry).includes(field));
 }
 
+/** Returns the follow-ups that these entries have added to the list. */
+export function listAddedFollowUps(entries: readonly TimelineEntry[]): readonly FollowUp[] {
+  const payloads = entries.flatMap(({ says = [] }) => says);
+  return payloads.flatMap((one) => (one.code === 'incident-report' && one.addsFollowUps ? (one.followUps ?? []) : []));
+}
+
+/** Returns a field of the report that still has what a user wrote in this entry. */
+export function findFieldInUse(entry: TimelineEntry, current: WriteUp): WriteUpField | undefined {
+  const [payload] = entry.says ?? [];
+  if (payload === undefined || !('incident' in payload)) return undefined;
+  const written: Partial<WriteUp> & { readonly why?: string | null } = { title: '', ...payload };
+  return WRITE_UP_FIELDS.find((field) => {
+    if (field === 'followUps')
+      return written.followUps?.some(({ text }) => current.followUps.some((followUp) => followUp.text === text));
+    const text = field === 'summary' ? (written.summary ?? written.why) : written[field];
+    return text !== '' && text === current[field];
+  });
+}
+
 function listEditedFields({ says = [] }: TimelineEntry): readonly WriteUpField[] {
   const [payload] = says;
   if (payload?.code === 'incident-report') return payload.edited;

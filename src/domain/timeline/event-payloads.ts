@@ -527,10 +527,12 @@ export type IncidentEvent = { readonly incident: IncidentId } & (
   | { readonly code: 'incident-unacknowledged' }
   | { readonly code: 'incident-summary'; readonly why: string }
   | { readonly code: 'incident-title'; readonly title: string }
-  /** A user has saved the report. It has the title, and the `edited` fields. */
+  /** A user has saved the report. It has the `edited` fields. */
   | {
       readonly code: 'incident-report';
-      readonly title: string;
+      /** Set if `followUps` were added to the earlier ones. */
+      readonly addsFollowUps?: true;
+      readonly title?: string;
       readonly summary?: string;
       readonly cause?: string;
       readonly followUps?: readonly { readonly text: string; readonly owner: string | null }[];

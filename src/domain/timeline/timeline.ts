@@ -151,6 +151,7 @@ export function hasUserText(entry: TimelineEntry): boolean {
   const [payload] = entry.says ?? [];
   if (isByLockstep(entry) || entry.isWithheld === true) return false;
   if (payload === undefined) return entry.kind === 'note';
+  if (payload.code === 'incident-report') return payload.edited.length > 0;
   return 'incident' in payload && ('title' in payload || ('why' in payload && payload.why !== null));
 }
 

@@ -4,7 +4,9 @@ import type { ClusterName, IncidentId } from '../../domain/common/ids.ts';
 import type { IncidentChange } from '../../domain/incident/incident-machine.ts';
 import type { Incident, IncidentSeverity, IncidentState } from '../../domain/incident/incident.ts';
 import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
-import { inflect, joinSentences, listTruncated } from '../../text/grammar.ts';
+import type { WriteUpField } from '../../domain/incident/write-up.ts';
+import { inflect, listTruncated } from '../../text/grammar.ts';
+import { FIELD_LABELS } from './report-form.ts';
 import { formatTimelineSubject } from '../cards/timeline.ts';
 
 type IncidentRef = Pick<Incident, 'id' | 'cluster' | 'state'>;
@@ -84,11 +86,13 @@ export function formatNoteAdded({ cluster, run, incident }: NoteSubject, entry: 
 
 export const TAKEN_BACK = {
   entry: () => 'Took back a text.',
-  reply: ({ sequence, says }: TimelineEntry) =>
-    joinSentences(
-      `Took back the text of entry ${sequence}. Lockstep removes it from its messages, and deletes the timelines and reports with it that it has posted.`,
-      says === undefined ? null : 'If the title or the report still has that text, replace it with "incident report".',
-    ),
+  reply: (sequence: number) =>
+    `Took back the text of entry ${sequence}. Lockstep removes it from its messages, and deletes the timelines and reports with it that it has posted.`,
+  already: (sequence: number) => `The text of entry ${sequence} has already been taken back.`,
+  impossible: (sequence: number) =>
+    `Entry ${sequence} cannot be taken back, because it is neither a note nor the text of an incident command.`,
+  inUse: (sequence: number, field: WriteUpField) =>
+    `Nothing was taken back, because the report still has the text of entry ${sequence} in its ${FIELD_LABELS[field].toLowerCase()}. Replace it there first, and then enter this command again.`,
 } as const;
 
 export function buildResolveDialog({ id }: Pick<Incident, 'id'>): { readonly title: string; readonly label: string } {

@@ -42,7 +42,7 @@ export function formatIncidentEvent(event: IncidentEvent): string {
   }
 }
 
-const EMPTY_FIELDS = { summary: '', cause: '', followUps: [] } as const;
+const EMPTY_FIELDS = { title: '', summary: '', cause: '', followUps: [] } as const;
 
 export function formatReportSaved(incident: string): string {
   return `Saved the report of incident ${incident}.`;

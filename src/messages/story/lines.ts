@@ -203,7 +203,7 @@ function formatIncidentEvent(entry: TimelineEntry, event: IncidentEvent, who: st
   if (event.code === 'incident-unacknowledged') return 'The incident must be acknowledged again';
   if (event.code === 'incident-title') return `${who} gave the incident a new title${quote(event.title)}`;
   if (event.code === 'incident-summary') return `${who} summarized the incident${quote(event.why)}`;
-  if (event.code === 'incident-report') return `${who} saved the report${quote(event.title)}`;
+  if (event.code === 'incident-report') return `${who} saved the report${quote(event.title ?? null)}`;
   if (event.code === 'incident-report-reminder') return entry.text;
   const verb = event.code.replace('incident-', '');
   if (!isByLockstep(entry)) {

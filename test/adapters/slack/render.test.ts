@@ -252,6 +252,6 @@ describe('untrusted text', () => {
 
 test('restores what the user typed from the entities and links that Slack adds', () => {
   expect(unescapeInput('a &lt;b&gt; &amp; <https://x.example/y> <https://x.example|x.example> <@U1|ada>')).toBe(
-    'a <b> & https://x.example/y x.example ada',
+    'a <b> & https://x.example/y x.example @ada',
   );
 });

@@ -43,6 +43,14 @@ test('incident open opens a new incident right after a minor one', async () => {
   ]);
 });
 
+test('incident open during a minor incident calls people', async () => {
+  const team = await startTeam('prod');
+  injectFault(team.sites.prod, team.sites.prod.member('m2'), 'crash');
+  await team.watch(3);
+  await team.type('Ada', 'incident open prod "Customers cannot reach the shop"');
+  expect(listSeverities(team, 'incident.updated')).toEqual(['major']);
+});
+
 test('a follow-up during a partition leaves the summary and the cause to the final evidence', async () => {
   const team = await startTeam('prod');
   await team.watch(2);
