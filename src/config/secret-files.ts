@@ -95,17 +95,20 @@ function readSecretFile(
 }
 
 /**
- * Reads a systemd credential. An empty credential counts as unset, because Lockstep's unit file supplies an empty one
- * when the secret's file is missing.
+ * Reads a systemd credential, or else the copy that Lockstep's unit puts in the service's runtime directory. An empty
+ * file counts as unset.
  */
 function readSystemdCredential(
   name: string,
   { environment, files }: SecretSources,
   problems: ConfigProblem[],
 ): Variable | null {
-  const directory = environment['CREDENTIALS_DIRECTORY'] ?? '';
-  if (directory === '') return null;
-  const file = join(directory, name);
+  const { CREDENTIALS_DIRECTORY = '', RUNTIME_DIRECTORY = '' } = environment;
+  const file = [CREDENTIALS_DIRECTORY, ...RUNTIME_DIRECTORY.split(':')]
+    .filter((directory) => directory !== '')
+    .map((directory) => join(directory, name))
+    .find((path) => files.inspect(path).kind !== 'missing');
+  if (file === undefined) return null;
   const content = files.read(file);
   if (content.kind === 'unreadable') {
     problems.push({

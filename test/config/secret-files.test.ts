@@ -45,6 +45,14 @@ test('a systemd credential needs no variable, and an empty credential is ignored
   );
 });
 
+test("the unit's copy of a secret is used unless there is a systemd credential", () => {
+  const env = { CREDENTIALS_DIRECTORY: '/run/c', RUNTIME_DIRECTORY: '/run/other:/run/lockstep' };
+  const copy = { '/run/lockstep/DISCORD_BOT_TOKEN': { text: TOKEN } };
+  expect(requireConfig({ env, files: copy }).discord?.token).toBe(TOKEN);
+  const files = { ...copy, '/run/c/DISCORD_BOT_TOKEN': { text: `${TOKEN}d` } };
+  expect(requireConfig({ env, files }).discord?.token).toBe(`${TOKEN}d`);
+});
+
 test('an unreadable credential is ignored with a warning', () => {
   const files = { '/run/c/DISCORD_BOT_TOKEN': { text: TOKEN, readable: false } };
   const config = requireConfig({ env: { CREDENTIALS_DIRECTORY: '/run/c' }, files });

@@ -10,7 +10,11 @@ import { copyFileSync, readdirSync, readFileSync, rmSync, writeFileSync } from '
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { requirePage, ROOT } from '../docs/pages.ts';
-import { startIsolatedSystem, type IsolatedSystem } from '../../support/installation/own-system.ts';
+import {
+  ADD_CONTAINER_DROP_IN,
+  startIsolatedSystem,
+  type IsolatedSystem,
+} from '../../support/installation/own-system.ts';
 
 const PAGE_NAMES = ['deployment.md', 'setup.md', 'members.md'];
 const [installCommands, setUpService, checkCommands] = PAGE_NAMES.flatMap((page) => requirePage(page).blocks)
@@ -74,6 +78,7 @@ test('checks a cluster from the command line', async () => {
 test('the service starts, probes the cluster and exposes metrics', async () => {
   const secret = `${'a'.repeat(26)}.bbbbbb.${'c'.repeat(38)}`;
   runShell(`umask 077; printf 'DISCORD_BOT_TOKEN=${secret}\\nLOCKSTEP_METRICS_PORT=9464\\n' > .env`);
+  runShell(ADD_CONTAINER_DROP_IN);
   expect(runShell(setUpService)).toMatch(/\nchanged\n$/);
   runShell('test ! -e /usr/local/lib/systemd/system/lockstep.service');
   const status = runShell('systemctl status lockstep');

@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import { USAGE_EXIT } from '../../../src/cli/shared/usage-error.ts';
-import { FILE_VARIABLES } from '../../../src/config/secret-files.ts';
+import { SECRETS } from '../../../src/config/secret-files.ts';
 import { hasProgram } from '../../support/runner/programs.ts';
 import { downgradedOne, planAndFormat, requirePlan, stoppedAll } from '../../support/decisions/planning.ts';
 
@@ -32,11 +32,10 @@ test('the unit does not restart after a usage error, and disables core dumps', (
   expect(unit.find((line) => line.startsWith('ExecReload='))).toMatch(/ lockstep reload$/);
 });
 
-test('the unit passes every secret as a credential, with an empty fallback for a missing file', () => {
-  const unit = read('lockstep.service').split('\n');
-  const ids = unit.flatMap((line) => /^LoadCredential=(\w+):\/etc\/lockstep\/\1$/.exec(line)?.[1] ?? []);
-  expect(ids.map((id) => `${id}_FILE`)).toEqual(FILE_VARIABLES);
-  for (const id of ids) expect(unit).toContain(`SetCredential=${id}:\\n`);
+test('the unit passes every secret without credentials, which a system container lacks', () => {
+  const unit = read('lockstep.service');
+  expect(/for name in ([^;]+);/.exec(unit)?.[1].match(/\w+/g)).toEqual(SECRETS);
+  expect(unit).not.toMatch(/^\w+Credential/m);
 });
 
 test.skipIf(!hasProgram('systemd-analyze'))('the unit passes systemd-analyze verify', () => {

@@ -20,6 +20,11 @@ export const CHECKOUT = '/opt/test/checkout';
 export const INSTALL_CHECKOUT = `printf '#!/bin/sh\\nexec /opt/test/node ${CHECKOUT}/dist/src/cli.js "$@"\\n' |
   install /dev/stdin /usr/local/bin/lockstep`;
 
+/** A shell command that adds the drop-in which the container images of LXD and Incus apply to every service. */
+export const ADD_CONTAINER_DROP_IN = `printf '%s\\n' '[Service]' ProcSubset=all ProtectProc=default ProtectControlGroups=no \\
+  ProtectKernelTunables=no NoNewPrivileges=no LoadCredential= |
+  install -D -m 644 /dev/stdin /run/systemd/system/service.d/zzz-lxc-service.conf; systemctl daemon-reload`;
+
 export interface IsolatedSystem {
   /** Translates a path in the isolated system to the path under which the host can access it. */
   hostPath(path: string): string;

@@ -1,5 +1,6 @@
 /**
  * A host for Lockstep on a lab's bridge: a copy of this machine with the real systemd, and Slack's test server behind a proxy.
+ * It has the systemd drop-in of a system container.
  * Its login `ada` has sudo, and has her key for the members only in an SSH agent.
  */
 import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
@@ -7,7 +8,7 @@ import { quoteForShell } from '../../../src/cli/shared/shell-hints.ts';
 import type { Lab } from '../../tools/lab/lab.ts';
 import { createChatCertificate } from '../chat/certificate.ts';
 import { type Cleanup, SLACK } from '../e2e/chat-world.ts';
-import { type IsolatedSystem, startIsolatedSystem } from '../installation/own-system.ts';
+import { ADD_CONTAINER_DROP_IN, type IsolatedSystem, startIsolatedSystem } from '../installation/own-system.ts';
 import { type SlackServer, startSlackServer } from '../slack/server.ts';
 import { startProxy } from '../system/http-proxy.ts';
 import type { Answer, CommandResult } from '../system/run-command.ts';
@@ -47,6 +48,7 @@ export async function startServiceHost(lab: Lab, cleanup: Cleanup): Promise<Serv
   const hosts = lab.members.map(({ name, host }) => `${host} ${name}\n`).join('');
   const { code, said } = system.exec(
     `printf '127.0.0.1 localhost %s\\n${hosts}' "$(hostname)" > /etc/hosts
+    ${ADD_CONTAINER_DROP_IN}
     useradd --create-home --shell /bin/bash ada
     echo 'ada ALL=(ALL) NOPASSWD: ALL' > /etc/sudoers.d/ada
     runuser -u ada -- ssh-agent -a ${variables.SSH_AUTH_SOCK} >/dev/null 2>&1 </dev/null
