@@ -27,12 +27,16 @@ export function saveServiceOutlets(deps: WatchDeps): Promise<void> {
   return deps.store.setMeta(META_KEYS.alertOutlets, JSON.stringify(getServiceOutlets(deps)));
 }
 
+/** Returns the outlets that the service had at its last start, or undefined if it has never run. */
+export async function findServiceOutlets(store: Pick<Store, 'getMeta'>): Promise<AlertOutlets | undefined> {
+  return OUTLETS.safeParse(parseJson(await store.getMeta(META_KEYS.alertOutlets))).data;
+}
+
 /**
- * Adds the outlets that the service had at its last start to those of a shell. If neither says which chats have a token,
- * all count, and the configuration's own warning names the missing one.
+ * Predicts the outlets of a service that is not running, from its last start and from a shell. If neither says which
+ * chats have a token, all count, and the configuration's own warning names the missing one.
  */
-export async function addServiceOutlets(store: Pick<Store, 'getMeta'>, shell: AlertOutlets): Promise<AlertOutlets> {
-  const service = OUTLETS.safeParse(parseJson(await store.getMeta(META_KEYS.alertOutlets))).data;
+export function predictOutlets(service: AlertOutlets | undefined, shell: AlertOutlets): AlertOutlets {
   if (service === undefined) return shell.chats.length > 0 ? shell : { ...shell, chats: CHATS };
   return {
     chats: [...new Set([...shell.chats, ...service.chats])],

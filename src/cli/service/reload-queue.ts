@@ -6,7 +6,7 @@ import type { Config } from '../../config/load.ts';
 import type { Log } from '../../ports/system.ts';
 import { formatReloadFailed, formatScheduledRunCanceled } from '../../messages/cli/service.ts';
 import { reload, type ReloadResult, type ReloadInput } from './reload.ts';
-import { writeReloadStatus } from './reload-status.ts';
+import { getFingerprint, writeReloadStatus } from './reload-status.ts';
 import type { Service } from './service.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { closeRemovedClusters } from '../../app/watch/removed-clusters.ts';
@@ -31,6 +31,7 @@ export interface ReloadQueue {
 export function createReloadQueue(options: ReloadQueueOptions): ReloadQueue {
   const { clusters, dataDir, read, log } = options;
   let { config } = options;
+  const fingerprints = config.secrets.map(getFingerprint);
   let service: Pick<Service, 'lockstep' | 'reconfigured'> | null = null;
   let hasEarlyRequest = false;
   let count = 0;
@@ -85,7 +86,7 @@ export function createReloadQueue(options: ReloadQueueOptions): ReloadQueue {
 
   function saveStatus(ok: boolean, lines: readonly string[]): void {
     try {
-      writeReloadStatus(dataDir, { pid: process.pid, count, ok, lines });
+      writeReloadStatus(dataDir, { pid: process.pid, count, ok, lines, fingerprints });
     } catch (cause) {
       log.warn('failed to write reload status', { reason: String(cause) });
     }

@@ -1,10 +1,12 @@
 /**
- * The result of the last reload, in a file in the data directory. The service writes it, and `lockstep reload` polls
- * it.
+ * The result of the last reload, in a file in the data directory. The service writes it, `lockstep reload` polls it,
+ * and `doctor` learns from it which secrets the service has.
  */
 import * as z from 'zod';
+import { hash } from 'node:crypto';
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { findDirectoryOwner } from '../../adapters/sqlite/directory-lock.ts';
 
 const RELOAD_STATUS = z.object({
   /**
@@ -16,6 +18,8 @@ const RELOAD_STATUS = z.object({
   count: z.number(),
   ok: z.boolean(),
   lines: z.array(z.string()).readonly(),
+  /** The fingerprints of the secrets with which the service started. A reload does not change them. */
+  fingerprints: z.array(z.string()).readonly().optional(),
 });
 export type ReloadStatus = z.infer<typeof RELOAD_STATUS>;
 
@@ -32,6 +36,17 @@ export function readReloadStatus(dataDir: string): ReloadStatus | null {
   } catch {
     return null;
   }
+}
+
+/** Returns null unless the service that wrote the file is still running. */
+export function findRunningStatus(dataDir: string): ReloadStatus | null {
+  const status = readReloadStatus(dataDir);
+  return status !== null && status.pid === findDirectoryOwner(dataDir)?.pid ? status : null;
+}
+
+/** Long enough to notice a changed secret, and too short to identify one. */
+export function getFingerprint(secret: string): string {
+  return hash('sha256', secret).slice(0, 4);
 }
 
 function getStatusPath(dataDir: string): string {

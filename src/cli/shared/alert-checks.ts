@@ -1,19 +1,46 @@
-/** The `doctor` check of the service's alerts, for a process that is not the service. */
+/** The `doctor` checks of the service's alerts and secrets, for a process that is not the service. */
 import type { DoctorCheck } from '../../app/context/deps.ts';
-import { addServiceOutlets } from '../../app/watch/alert-outlets.ts';
+import { findServiceOutlets, predictOutlets } from '../../app/watch/alert-outlets.ts';
 import { checkAlertReach } from '../../app/watch/alert-reach.ts';
 import type { Config } from '../../config/load.ts';
 import { CHATS } from '../../domain/common/person.ts';
+import { ALERT_REACH_TEXT } from '../../messages/alert-reach.ts';
 import type { Store } from '../../ports/store.ts';
+import { findRunningStatus, getFingerprint, type ReloadStatus } from '../service/reload-status.ts';
 
+/** A running service is judged only by what it has, whatever this process can read. */
 export async function checkAlertsFromShell(
   store: Pick<Store, 'getMeta'>,
   config: Config,
+  running: ReloadStatus | null = findRunningStatus(config.dataDir),
 ): Promise<readonly DoctorCheck[]> {
-  const outlets = await addServiceOutlets(store, {
+  const service = await findServiceOutlets(store);
+  if (running !== null && service !== undefined) {
+    return [...checkSecrets(config, running), ...(await checkAlertReach(store, config.clusters, service))];
+  }
+  const outlets = predictOutlets(service, {
     chats: CHATS.filter((chat) => config[chat] !== null),
     hasWebhook: config.webhookUrl !== null,
     hasMetrics: config.metrics !== null,
   });
   return checkAlertReach(store, config.clusters, outlets);
+}
+
+/** The other checks try this process's secrets, so they say nothing about a service that has others. */
+function checkSecrets(config: Config, { fingerprints }: ReloadStatus): readonly DoctorCheck[] {
+  const { slack, discord, webhookUrl, heartbeatUrl } = config;
+  const secrets = {
+    SLACK_BOT_TOKEN: slack?.botToken,
+    SLACK_APP_TOKEN: slack?.receive.kind === 'socket' ? slack.receive.appToken : null,
+    SLACK_SIGNING_SECRET: slack?.receive.kind === 'http' ? slack.receive.signingSecret : null,
+    DISCORD_BOT_TOKEN: discord?.token,
+    LOCKSTEP_WEBHOOK_URL: webhookUrl,
+    LOCKSTEP_HEARTBEAT_URL: heartbeatUrl,
+  };
+  const missing = Object.entries(secrets)
+    .filter(([, secret]) => secret != null && fingerprints?.includes(getFingerprint(secret)) === false)
+    .map(([name]) => name);
+  if (missing.length === 0) return [];
+  const { text, next } = ALERT_REACH_TEXT.missingSecrets(missing);
+  return [{ id: 'secrets', target: 'service', state: 'fail', detail: text, next }];
 }

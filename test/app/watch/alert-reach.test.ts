@@ -3,6 +3,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { type AlertOutlets, saveServiceOutlets } from '../../../src/app/watch/alert-outlets.ts';
 import { checkAlertReach, listAlertNotices } from '../../../src/app/watch/alert-reach.ts';
 import { findWatchSetting, getWatchPeriod } from '../../../src/app/watch/watch-settings.ts';
+import { getFingerprint } from '../../../src/cli/service/reload-status.ts';
 import { checkAlertsFromShell } from '../../../src/cli/shared/alert-checks.ts';
 import type { Config } from '../../../src/config/load.ts';
 import { ALERT_REACH_TEXT } from '../../../src/messages/alert-reach.ts';
@@ -54,6 +55,25 @@ test("a shell without the service's credentials judges by what the service had a
   expect(await check(configure([CHANNEL, NOTIFY]), null)).toBe('ok');
   expect(await check(configure([CHANNEL, NOTIFY]), {})).toBe('ok');
   expect(await check(configure([CHANNEL, NOTIFY]), { chats: new Map() })).toBe('fail');
+});
+
+const TOKENS = { SLACK_BOT_TOKEN: 'xoxb-0123456789-abc', SLACK_APP_TOKEN: 'xapp-0123456789-abc' };
+const HEARTBEAT = { LOCKSTEP_HEARTBEAT_URL: 'http://127.0.0.1:1/ping' };
+
+test.for([
+  ['the same secrets', TOKENS, TOKENS, []],
+  ['more secrets than the shell', { ...TOKENS, ...HEARTBEAT }, {}, []],
+  ['no token', {}, TOKENS, ['secrets', 'alerts']],
+  ['an older token', { ...TOKENS, SLACK_APP_TOKEN: 'xapp-0123456789-old' }, TOKENS, ['secrets']],
+  ['no heartbeat URL', TOKENS, { ...TOKENS, ...HEARTBEAT }, ['secrets']],
+] as const)('a shell reports on a running service with %s', async ([, serviceEnv, shellEnv, failed]) => {
+  const yaml = goodYaml({ 16: `    ${CHANNEL}\n    ${NOTIFY}` });
+  const service = requireConfig({ yaml, env: serviceEnv });
+  const deps = openService(service, service.slack === null ? { chats: new Map() } : {});
+  await saveServiceOutlets(deps);
+  const running = { pid: 1, count: 0, ok: true, lines: [], fingerprints: service.secrets.map(getFingerprint) };
+  const checks = await checkAlertsFromShell(deps.store, requireConfig({ yaml, env: shellEnv }), running);
+  expect(checks.filter(({ state }) => state !== 'ok')).toMatchObject(failed.map((id) => ({ id, state: 'fail' })));
 });
 
 test('the start names the defaults that now apply to a file, and what it lacks', async () => {
