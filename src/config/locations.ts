@@ -60,8 +60,7 @@ export function selectLocations(request: LocationRequest, host: Host = nodeHost)
 
   const namedConfig = findNamedConfig(config, env);
   if (service.env === null) {
-    const hasOwnConfig = namedConfig !== undefined || hasLocalConfig(host, cwd);
-    return need === 'config' && hasOwnConfig ? own : refuse(LOCATION_ERRORS.denied());
+    return need === 'config' && namedConfig !== undefined ? own : refuse(LOCATION_ERRORS.denied());
   }
   const paths = resolveServicePaths(service.env);
   if (!paths.ok) return refuse(paths.error);
@@ -89,10 +88,6 @@ export function addExtraCertificates({ env }: Locations['sources']): Environment
 
 function refuse(hint: Hint): Result<never, Problem> {
   return err({ code: 'bad-argument', ...hint });
-}
-
-function hasLocalConfig(host: Host, cwd: string): boolean {
-  return ['clusters.yaml', '.env'].some((name) => host.files.inspect(join(cwd, name)).kind === 'file');
 }
 
 function resolveServicePaths({ HOME, LOCKSTEP_CONFIG, LOCKSTEP_DATA }: ServiceEnvironment): Result<ServicePaths, Hint> {

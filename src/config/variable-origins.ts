@@ -21,15 +21,13 @@ const NETWORK_VARIABLES = ['HTTPS_PROXY', 'https_proxy', 'NO_PROXY', 'no_proxy',
 
 /** `envFile` is the valid `.env` of the working directory. As everywhere, the environment takes precedence. */
 export function listVariableOrigins(envFile: string): Result<readonly VariableOrigin[], Hint> {
-  const file = nodeFiles.read(envFile);
-  const { values } = parseEnvFile(envFile, file.kind === 'text' ? file.text : '');
   const origins: VariableOrigin[] = [];
   for (const name of [...VARIABLES, ...NETWORK_VARIABLES].filter((each) => !LOCATIONS.includes(each))) {
     const isSecret = SECRETS.some((secret) => secret === name);
     const value = normalizeValue(process.env[name]);
-    const secretFile = normalizeValue(process.env[`${name}_FILE`]) || normalizeValue(values.get(`${name}_FILE`));
+    const secretFile = normalizeValue(process.env[`${name}_FILE`]) || readAssignment(envFile, `${name}_FILE`).value;
     if (value !== '') origins.push({ name, isSecret, kind: 'environment', value });
-    else if (normalizeValue(values.get(name)) !== '') origins.push({ name, isSecret, kind: 'env-file' });
+    else if (readAssignment(envFile, name).value !== '') origins.push({ name, isSecret, kind: 'env-file' });
     else if (isSecret && secretFile !== '') {
       const path = expandPath(secretFile, dirname(envFile), homedir());
       if (!path.ok) return err(path.error);
@@ -37,4 +35,11 @@ export function listVariableOrigins(envFile: string): Result<readonly VariableOr
     }
   }
   return ok(origins);
+}
+
+/** The script of `service-setup` calls this too, by name. An unset variable has an empty value. */
+export function readAssignment(envFile: string, name: string): { readonly value: string; readonly line: number } {
+  const file = nodeFiles.read(envFile);
+  const { values, lines } = parseEnvFile(envFile, file.kind === 'text' ? file.text : '');
+  return { value: normalizeValue(values.get(name)), line: lines.get(name) ?? 0 };
 }

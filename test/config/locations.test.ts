@@ -55,9 +55,9 @@ describe("the user's own files", () => {
     },
   );
 
-  test('are used by a command without data if it names them, or cannot read those of the service', () => {
+  test('are used by a command without data if it names them', () => {
     expect(select(SERVICE, { need: 'config', config: 'clusters.yaml' })).toBe('own');
-    expect(select(WITHOUT_SUDO, { need: 'config' })).toBe('own');
+    expect(select(WITHOUT_SUDO, { need: 'config', config: 'clusters.yaml' })).toBe('own');
   });
 });
 
@@ -97,7 +97,7 @@ describe("the service's files", () => {
 
 test.each<[string, HostSpec, Partial<LocationRequest>, string]>([
   ['a user without sudo', WITHOUT_SUDO, {}, 'with sudo'],
-  ['the same without a configuration', WITHOUT_SUDO, { need: 'config', cwd: '/home/ben' }, 'with sudo'],
+  ['the same next to an old configuration', WITHOUT_SUDO, { need: 'config' }, 'with sudo'],
   ["a member of the service's group", { ...SERVICE, denied: [DATA] }, {}, 'with sudo'],
   ["the host of the service's container", CONTAINER, {}, 'docker exec'],
   ['the same after a move from systemd', { owners: { ...CONTAINER.owners, [DATA]: 990 } }, {}, 'docker exec'],

@@ -1,24 +1,27 @@
 # Installs the Lockstep service on this host, and starts it. Run it as root, as often as you like: it replaces no configuration,
-# key, token or database that the service has. The last line of its output is `changed` or `unchanged`.
+# key, token or database that the service has. Once the service runs, it removes your copies of them.
+# The last line of its output is `changed` or `unchanged`.
 #
 # The settings above:
 #
 #   VERSION             the version of Lockstep that the service must find
 #   START               yes or no: whether the service is enabled and started
 #   OWN_CONFIG          the clusters.yaml that is installed, or empty if there is none
+#   KEY_NAMES           the names that the keys of its clusters have in the service's directory
 #   OWN_ENV             the .env from which the tokens are read
 #   OWN_DATA            the data directory whose history is moved
 #   DATA_FILES          the entries of a data directory that make up its history, with the database last
-#   NODE                the Node.js that reads OWN_ENV
+#   NODE, ENV_READER    the Node.js and the module of Lockstep that read OWN_ENV
 #   CLUSTERS            the text of OWN_CONFIG, with the paths that its files get
 #   UNIT                the systemd unit
 #   SYSUSERS, TMPFILES  the user and the configuration directory, as in the Debian package
 #
-# The functions install_ssh_files and install_variables, at the end, list what is copied.
+# The functions at the end list what is copied, and which originals may be removed.
 CONFIG_DIR=/etc/lockstep
 CONFIG_FILE=$CONFIG_DIR/clusters.yaml
 ENV_FILE=$CONFIG_DIR/env
 DATA_DIR=/var/lib/lockstep
+RUNTIME_DIR=/run/lockstep
 UNIT_FILE=/usr/local/lib/systemd/system/lockstep.service
 OVERRIDING_UNIT=/etc/systemd/system/lockstep.service
 
@@ -90,16 +93,19 @@ install_configuration() {
   if [ ! -e "$CONFIG_FILE" ]; then
     install_ssh_files
     create_file "$CONFIG_FILE" root:lockstep 640 "$CLUSTERS"
-  elif [ -n "$OWN_CONFIG" ] && [ "$(cat "$CONFIG_FILE")" != "$CLUSTERS" ]; then
+  elif [ "$(cat "$CONFIG_FILE")" != "$CLUSTERS" ]; then
     warn config-kept "$CONFIG_FILE was kept, and differs from $OWN_CONFIG. The service uses only the first."
   fi
 }
 
 # ---- Tokens and other variables
 
-# read_own_value NAME: sets $value from OWN_ENV, with the parser that Lockstep uses.
+# read_own_value NAME: sets $value and $line_number from OWN_ENV.
 read_own_value() {
-  value=$("$NODE" -p 'util.parseEnv(new TextDecoder().decode(fs.readFileSync(0)))[process.argv[1]]?.trim() ?? ""' "$1" <"$OWN_ENV")
+  assignment=$("$NODE" --input-type=module -e 'const [, reader, file, name] = process.argv;
+    const { line, value } = (await import(reader)).readAssignment(file, name);
+    process.stdout.write([line, value].join(":"));' "$ENV_READER" "$OWN_ENV" "$1")
+  line_number=${assignment%%:*} value=${assignment#*:}
   [ -n "$value" ] || fail "cannot read $1 from $OWN_ENV" 'Run "lockstep service-setup" again.'
 }
 
@@ -113,20 +119,25 @@ copy_secret() {
   if [ ! -s "$CONFIG_DIR/$1" ]; then
     create_file "$CONFIG_DIR/$1" root:root 600 "$value"
   elif [ "$(cat "$CONFIG_DIR/$1")" != "$value" ]; then
-    warn secret-kept "$CONFIG_DIR/$1 was kept, and differs from yours. To replace it, delete it and run this again."
+    warn secret-kept "$CONFIG_DIR/$1 was kept, and differs from yours. To use yours, write it to that file and restart the service."
   fi
 }
 
 # copy_variable NAME [VALUE]: in single quotes, systemd keeps a backslash.
 copy_variable() {
   if [ $# = 1 ]; then read_own_value "$1"; else value=$2; fi
-  case $value in *\'*) line=$1=$value ;; *) line="$1='$value'" ;; esac
   if ! grep -qs "^$1=" "$ENV_FILE"; then
+    case $value in *\'*) line=$1=$value ;; *) line="$1='$value'" ;; esac
     create_file "$ENV_FILE" root:lockstep 640 "$(grep -s '' "$ENV_FILE"; printf '%s\n' "$line")" >/dev/null
     echo "added $1 to $ENV_FILE"
-  elif ! printf '%s\n' "$line" "$1=$value" | grep -qxF -f - "$ENV_FILE"; then
+  elif ! has_variable "$1" "$value"; then
     warn variable-kept "$1 in $ENV_FILE was kept, and differs from yours."
   fi
+}
+
+# has_variable NAME VALUE
+has_variable() {
+  printf '%s\n' "$1='$2'" "$1=$2" | grep -qsxF -f - "$ENV_FILE"
 }
 
 # ---- The history
@@ -166,6 +177,53 @@ move_data_files() {
   done
 }
 
+# ---- The originals
+
+# The service may use a file outside its directory, through a link or a setting.
+is_used_by_service() {
+  [ -n "$(find -L "$CONFIG_DIR" -samefile "$1" 2>/dev/null)" ] ||
+    systemctl cat lockstep | grep -qsF -- "$1" - "$CONFIG_FILE" "$ENV_FILE"
+}
+
+# remove_variable NAME: the unit copies each secret to RUNTIME_DIR, so that is what the running service has.
+remove_variable() {
+  read_own_value "$1"
+  if [ "$(cat "$RUNTIME_DIR/$1" 2>/dev/null)" = "$value" ]; then
+    place=$CONFIG_DIR/$1
+  elif has_variable "$1" "$value"; then
+    place=$ENV_FILE
+  else
+    echo "kept $1 in $OWN_ENV, because the service does not have that value"
+    return 0
+  fi
+  must sed -i --follow-symlinks "${line_number}c# $1 was moved to $place" "$OWN_ENV"
+  report_change "removed $1 from $OWN_ENV"
+}
+
+# remove_key SOURCE NAME: "lockstep init" writes a key next to clusters.yaml, with the comment "lockstep".
+remove_key() {
+  [ -e "$1" ] && ! is_used_by_service "$1" || return 0
+  if [ "${1%/*}" != "${OWN_CONFIG%/*}" ] || ! ssh-keygen -y -P '' -f "$1" 2>/dev/null | grep -qx '[^ ]* [^ ]* lockstep'; then
+    echo "kept $1, because \"lockstep init\" did not write it"
+  elif [ "$(cat "$1")" != "$(cat "$CONFIG_DIR/$2")" ]; then
+    echo "kept $1, because the service has another key"
+  else
+    remove_file "$1"
+  fi
+}
+
+# A configuration with a cluster that the service never had is not its original, and may belong to a second installation.
+remove_originals() {
+  [ -n "$OWN_CONFIG" ] && ! is_used_by_service "$OWN_CONFIG" || return 0
+  for name in $KEY_NAMES; do
+    [ -e "$CONFIG_DIR/$name" ] || return 0
+  done
+  is_used_by_service "$OWN_ENV" || remove_variables
+  must mv -T --backup=numbered "$OWN_CONFIG" "$OWN_CONFIG.moved-to-service"
+  report_change "renamed $OWN_CONFIG to $OWN_CONFIG.moved-to-service"
+  remove_keys
+}
+
 # ---- The service
 
 start_service() {
@@ -177,23 +235,25 @@ start_service() {
   echo 'starting lockstep.service'
   if ! systemctl restart lockstep 2>/dev/null; then
     journalctl --unit lockstep --lines 15 --output cat --no-pager >&2
-    fail 'the service did not start' "Fix the error above in $CONFIG_DIR, and run: sudo systemctl start lockstep"
+    fail 'the service did not start' "Fix the error above in $CONFIG_DIR, and run this again."
   fi
   RESULT=changed
 }
 
 main() {
   check_host
+  [ -e "$OWN_CONFIG" ] || OWN_CONFIG=
   [ -n "$OWN_CONFIG" ] || [ -e "$CONFIG_FILE" ] ||
     fail 'there is no clusters.yaml to install' 'Run this in the directory in which you ran "lockstep init".'
   check_own_bot
   install_account
   install_unit
-  install_variables
+  [ -z "$OWN_CONFIG" ] || install_variables
   move_history
-  install_configuration
-  [ "$RESULT" = unchanged ] || must systemctl daemon-reload
-  [ "$START" = yes ] || return 0
-  start_service
+  [ -z "$OWN_CONFIG" ] || install_configuration
+  must systemctl daemon-reload
+  [ "$START" = no ] || start_service
+  systemctl is-active --quiet lockstep || return 0
+  remove_originals
   echo "The service is running, and uses only the files in $CONFIG_DIR. Check it with: sudo lockstep doctor"
 }

@@ -7,7 +7,7 @@ import { readAccounts } from '../../config/files.ts';
 import type { Config } from '../../config/load.ts';
 import { findSudoUser } from '../../config/login.ts';
 import { getDefaultDataDir } from '../../config/paths.ts';
-import { listVariableOrigins, type VariableOrigin } from '../../config/variable-origins.ts';
+import { listVariableOrigins, readAssignment, type VariableOrigin } from '../../config/variable-origins.ts';
 import { editYaml } from '../../config/yaml-edit.ts';
 import { err, ok, type Result } from '../../domain/common/result.ts';
 import { decodeText } from '../../domain/common/text-file.ts';
@@ -18,7 +18,7 @@ import type { Hint } from '../../text/hint.ts';
 import { findInstallation, readVersion } from '../shared/installation.ts';
 import { parseOptionsOnly } from '../shared/options.ts';
 import { buildRootScript, formatShellFunction } from '../shared/root-script.ts';
-import { defaultsToService, openWithoutClusters, readConfigured } from '../shared/setup.ts';
+import { defaultsToService, openDataDir, readConfigured } from '../shared/setup.ts';
 import { formatCommandLine } from '../shared/shell-hints.ts';
 import { printStderr, reportUsageError } from '../shared/usage-error.ts';
 import { findSshProblem, listSshFiles } from './ssh-files.ts';
@@ -34,7 +34,7 @@ export async function serviceSetupCommand(args: readonly string[]): Promise<numb
   if (!defaultPath.ok) return reportUsageError(defaultPath.error);
   // Once the service exists, the script is still good for its unit.
   const isServiceOnly = config === undefined && !existsSync(defaultPath.value) && defaultsToService({});
-  const opened = isServiceOnly ? openWithoutClusters(data) : readConfigured({ config, data }, 'own');
+  const opened = isServiceOnly ? openDataDir(data, 'own') : readConfigured({ config, data }, 'own');
   if (!opened.ok) return opened.exitCode;
   const own = opened.setup.config;
   const problem = (data === undefined ? findHiddenHistory(own) : null) ?? (await findSshProblem(own.clusters));
@@ -70,18 +70,25 @@ function buildScript({ clusters, clustersPath, dataDir }: Config, start: 'yes' |
     name,
     ...(isPrivate ? ['lockstep:lockstep', '600'] : ['root:lockstep', '640']),
   ]);
+  const keys = files.filter(({ isPrivate }) => isPrivate);
+  const removeKeyCommands = keys.map(({ source, name }) => ['remove_key', source, name]);
+  const removeVariableCommands = origins.value
+    .filter(({ name }) => readAssignment(envFile, name).value !== '')
+    .map(({ name }) => ['remove_variable', name]);
   const { database, head, lostHead, archives, exports } = getDataFiles(dataDir);
   const version = readVersion();
   const variables = {
     VERSION: version,
     START: start,
     OWN_CONFIG: clustersPath ?? '',
+    KEY_NAMES: keys.map(({ name }) => name).join(' '),
     OWN_ENV: envFile,
     OWN_DATA: dataDir,
     DATA_FILES: [archives, exports, head, lostHead, `${database}-wal`, database]
       .map((path) => basename(path))
       .join(' '),
     NODE: process.execPath,
+    ENV_READER: new URL('../../config/variable-origins.js', import.meta.url).href,
     CLUSTERS: text.replace(/\n+$/, ''),
     UNIT: readDeployFile('lockstep.service'),
     SYSUSERS: readDeployFile('lockstep.sysusers'),
@@ -89,7 +96,9 @@ function buildScript({ clusters, clustersPath, dataDir }: Config, start: 'yes' |
   };
   const functions =
     formatShellFunction('install_ssh_files', copyCommands) +
-    formatShellFunction('install_variables', origins.value.map(toCopyCommand));
+    formatShellFunction('install_variables', origins.value.map(toCopyCommand)) +
+    formatShellFunction('remove_keys', removeKeyCommands) +
+    formatShellFunction('remove_variables', removeVariableCommands);
   const source = new URL('install.sh', import.meta.url);
   return ok(buildRootScript({ command: 'service-setup', version, variables, source, functions }));
 }

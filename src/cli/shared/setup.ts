@@ -119,7 +119,7 @@ export function openWithoutClusters(data: string | undefined, need: Need = 'own'
 }
 
 /** For commands that need only the data directory, and that an invalid token must not stop. */
-export function openDataDir(data: string | undefined, need: 'directory' | 'database'): SetupResult {
+export function openDataDir(data: string | undefined, need: Need): SetupResult {
   return open({ data }, need, { clusters: 'none', chats: 'ignore' });
 }
 

@@ -1,8 +1,8 @@
-/** The script is only printed and read here. `setup.lab.test.ts` and `installed.root.test.ts` run it. */
+/** Only single functions of the script run here. `setup.lab.test.ts` and `installed.root.test.ts` run it whole. */
 import { execFileSync, spawnSync } from 'node:child_process';
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { CLI } from '../../support/runner/build.ts';
 import { makeTemporaryDirectory, type TemporaryDirectory } from '../../support/system/temporary-directory.ts';
 
@@ -47,6 +47,7 @@ test('files from the home directory get names in the directory of the service, a
 test.each([
   ['.env', `DISCORD_BOT_TOKEN=${TOKEN}\n`],
   ['.env as Windows saves it', `\ufeffDISCORD_BOT_TOKEN="${TOKEN}" # bot\r\nLOCKSTEP_DATA=\r\n`],
+  ['.env with blanks', ` \n  # Discord\nLOCKSTEP_DATA= \n \nexport DISCORD_BOT_TOKEN = ${TOKEN}\n`],
   ['a file of its own', 'DISCORD_BOT_TOKEN_FILE=~/token\n'],
 ])('the script reads a token from %s, and does not contain it', (_name, dotEnv) => {
   write('.env', dotEnv);
@@ -73,4 +74,63 @@ test.each([
 test("the OpenSSH client is accepted if the user's configuration does not change the route", () => {
   write('.ssh/config', 'Host m1\n  User admin\n');
   expect(print(`client: openssh, ${OWN_FILES}`)).toMatchObject({ status: 0, stderr: '' });
+});
+
+describe('once the service runs', () => {
+  const DOT_ENV = `\ufeffDISCORD_BOT_TOKEN=${TOKEN}\r\nOTHER=1\nDISCORD_GUILD_ID=123456\n`;
+  const has = (name: string): boolean => existsSync(join(home.path, name));
+  const read = (name: string): string => readFileSync(join(home.path, name), 'utf8');
+
+  /** Installs into directories of the test, runs `change` in the home directory, and removes the originals. */
+  function install({ key = 'prod.key', comment = 'lockstep', change = ':' }): void {
+    write('.env', DOT_ENV);
+    execFileSync('ssh-keygen', ['-q', '-t', 'ed25519', '-N', '', '-C', comment, '-f', join(home.path, key)]);
+    evaluate(
+      print(`user: a, key: ${key}, knownHosts: ~/.ssh/known_hosts`).stdout,
+      `cd ${home.path}; mkdir etc run
+      CONFIG_DIR=$PWD/etc CONFIG_FILE=$PWD/etc/clusters.yaml ENV_FILE=$PWD/etc/env RUNTIME_DIR=$PWD/run
+      systemctl() { :; }
+      create_file() { printf '%s\\n' "$4" >"$1"; }
+      install_variables; install_configuration; cp etc/DISCORD_BOT_TOKEN run
+      ${change}
+      remove_originals`,
+    );
+  }
+
+  test('no configuration, key or token is left', () => {
+    install({ change: 'echo older > clusters.yaml.moved-to-service' });
+    expect(['clusters.yaml', 'prod.key'].filter(has)).toEqual([]);
+    expect(read('clusters.yaml.moved-to-service')).toContain("Ada's");
+    expect(read('clusters.yaml.moved-to-service.~1~')).toBe('older\n');
+    expect(read('.env').replaceAll(home.path, '')).toBe(
+      '# DISCORD_BOT_TOKEN was moved to /etc/DISCORD_BOT_TOKEN\nOTHER=1\n# DISCORD_GUILD_ID was moved to /etc/env\n',
+    );
+  });
+
+  test.each([
+    ['is in another directory', { key: '.ssh/lockstep' }],
+    ['init did not write', { comment: 'ada@laptop' }],
+    ['the service does not have', { change: 'echo other > etc/prod.key' }],
+    ['the service uses through a link', { change: 'ln -sf ../prod.key etc/prod.key' }],
+    ["the service's configuration names", { change: 'echo "key: $PWD/prod.key" >> etc/clusters.yaml' }],
+  ])('a key stays that %s', (_name, setup: Parameters<typeof install>[0]) => {
+    install(setup);
+    expect([setup.key ?? 'prod.key', 'clusters.yaml'].map(has)).toEqual([true, false]);
+  });
+
+  test.each([
+    ['no token', 'rm run/DISCORD_BOT_TOKEN'],
+    ['another token', 'echo other > run/DISCORD_BOT_TOKEN'],
+  ])('a token stays if the service has %s', (_name, change) => {
+    install({ change });
+    expect(read('.env')).toContain(TOKEN);
+  });
+
+  test.each([
+    ["is the service's own", 'ln -sf ../clusters.yaml etc/clusters.yaml'],
+    ['has a cluster that the service lacks', 'rm etc/prod.key'],
+  ])('everything stays if the configuration %s', (_name, change) => {
+    install({ change });
+    expect([has('clusters.yaml'), has('prod.key'), read('.env')]).toEqual([true, true, DOT_ENV]);
+  });
 });

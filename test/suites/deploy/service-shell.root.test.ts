@@ -111,13 +111,20 @@ printf '[Service]\\nStateDirectory=other\\nEnvironment=LOCKSTEP_DATA=%%S/other\\
   });
 });
 
-test.each(['backup create /tmp/mine.db', 'audit verify', 'runs', 'doctor', 'console', 'config reload', 'approve'])(
-  '"%s" without sudo fails and names sudo',
-  (args) => {
-    const result = system.exec(asLogin('ada', `lockstep ${args}`));
-    expect(result).toEqual({ code: 2, said: expect.stringContaining('Run this command with sudo') });
-  },
-);
+test.each([
+  'backup create /tmp/mine.db',
+  'audit verify',
+  'runs',
+  'doctor',
+  'console',
+  'config reload',
+  'config validate',
+  'trust old',
+  'approve',
+])('"%s" without sudo fails and names sudo', (args) => {
+  const result = system.exec(asLogin('ada', `lockstep ${args}`));
+  expect(result).toEqual({ code: 2, said: expect.stringContaining('Run this command with sudo') });
+});
 
 test('a second installation works with its data directory', () => {
   expect(runShell(asLogin('ada', 'lockstep status --data .local/state/lockstep'))).toContain('old');

@@ -60,7 +60,9 @@ async function awaitCard(text: string) {
 
 test('init asks for everything that the configuration needs', async () => {
   await asAda(findBlock('setup.md', 'trial'));
-  await asAda(`printf 'SLACK_BOT_TOKEN="${host.slack.botToken}"\\r\\nSLACK_APP_TOKEN=${host.slack.appToken}' > .env`);
+  await asAda(
+    `printf 'SLACK_BOT_TOKEN="${host.slack.botToken}"\\r\\n \\nSLACK_APP_TOKEN=${host.slack.appToken}' > .env`,
+  );
   const trust: Answer = [/Trust \d new host keys?\?/, 'yes'];
   await asAda(findBlock('setup.md', 'init'), [
     trust,
@@ -86,7 +88,15 @@ test('the service takes over the history of the bot in the terminal, once that h
     kill $!; wait`);
   expect(await asAda('cat refused.log; test ! -e /etc/lockstep')).toContain('still running');
 
-  expect(await asAda(INSTALL_SERVICE)).toMatch(/moved the history.*\nchanged\n$/s);
+  const listOwnFiles = () => asAda('sha256sum .env clusters.yaml prod.*');
+  const ownFiles = await listOwnFiles();
+  expect(await asAda('lockstep service-setup --no-start | sudo sh')).toMatch(/moved the history.*\nchanged\n$/s);
+  asRoot('echo LOCKSTEP_LOG_LEVEL=loud >> /etc/lockstep/env');
+  expect(await asAda(INSTALL_SERVICE, [], 1)).toContain('the service did not start');
+  expect(await listOwnFiles()).toBe(ownFiles);
+  asRoot("sed -i '/=loud/d' /etc/lockstep/env");
+
+  expect(await asAda(`lockstep service-setup > ~/saved.sh; ${INSTALL_SERVICE}`)).toMatch(/\nchanged\n$/);
   expect(await asAda('sudo lockstep incident list')).toContain('moved along');
   expect(await asAda('sudo lockstep runs; sudo lockstep audit verify')).toMatch(/restart +awaiting-approval/);
   await asAda('sudo lockstep abort prod; sudo lockstep incident resolve; sudo lockstep doctor');
@@ -95,15 +105,35 @@ test('the service takes over the history of the bot in the terminal, once that h
   );
 });
 
+test('no configuration, key or token stays behind', async () => {
+  expect(await asAda('ls -1')).toBe(
+    'bot.log\nclusters.yaml.moved-to-service\nprod.key.pub\nprod.known_hosts\nrefused.log\n',
+  );
+  await asAda(`grep -rlE '${host.slack.botToken}|${host.slack.appToken}|PRIVATE KEY' ~`, [], 1);
+  expect(await asAda("stat -c '%U %a' .env")).toBe('ada 600\n');
+  expect(await asAda('lockstep config validate', [], 2)).toContain('with sudo');
+});
+
+test('doctor fails until the service has a secret that was added', async () => {
+  const file = '/etc/lockstep/LOCKSTEP_HEARTBEAT_URL';
+  asRoot(`echo http://127.0.0.1:1/ping | install -m 0600 /dev/stdin ${file}; systemctl reload lockstep`);
+  expect(await asAda('sudo lockstep doctor --json', [], 1)).toContain('"id":"secrets"');
+  asRoot('systemctl restart lockstep');
+  expect(await asAda('sudo lockstep doctor --json || :')).not.toContain('"id":"secrets"');
+  asRoot(`rm ${file}; systemctl restart lockstep; test ! -e /run/lockstep/LOCKSTEP_HEARTBEAT_URL`);
+});
+
 test("a second run restarts nothing, and keeps the service's own edits", async () => {
   const readPid = () => asRoot('systemctl show --property MainPID --value lockstep');
   const pid = readPid();
   expect(await asAda(INSTALL_SERVICE)).not.toMatch(/warning|^changed/m);
+  expect(await asAda('sudo sh ~/saved.sh')).not.toMatch(/warning|^changed/m);
   asRoot(
     "sed -i 's/access: restricted/& # asked by Ben/' /etc/lockstep/clusters.yaml; echo '    watch: {every: 10s}' > /tmp/watch",
   );
   asRoot("sed -i '/^  prod:/r /tmp/watch' /etc/lockstep/clusters.yaml; systemctl reload lockstep");
-  expect(await asAda(INSTALL_SERVICE)).toMatch(/config-kept.*\nunchanged\n$/s);
+  await asAda('mv clusters.yaml.moved-to-service clusters.yaml; sudo install -m 600 -o ada /etc/lockstep/prod.key .');
+  expect(await asAda(INSTALL_SERVICE)).toMatch(/config-kept.*renamed.*removed \S+prod.key\n/s);
   const otherProgram = "cd; echo 'LOCKSTEP_WEBHOOK_URL=http://127.0.0.1:1/other' > .env";
   expect(await asAda(`rm -r ~/lockstep; ${otherProgram}; ${INSTALL_SERVICE}; rm .env`)).toMatch(/\nunchanged\n$/);
   expect(readPid()).toBe(pid);
