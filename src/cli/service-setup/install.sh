@@ -182,7 +182,7 @@ move_data_files() {
 # The service may use a file outside its directory, through a link or a setting.
 is_used_by_service() {
   [ -n "$(find -L "$CONFIG_DIR" -samefile "$1" 2>/dev/null)" ] ||
-    systemctl cat lockstep | grep -qsF -- "$1" - "$CONFIG_FILE" "$ENV_FILE"
+    systemctl cat lockstep | grep -qswF -- "$1" - "$CONFIG_FILE" "$ENV_FILE"
 }
 
 # remove_variable NAME: the unit copies each secret to RUNTIME_DIR, so that is what the running service has.
