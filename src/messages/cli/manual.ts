@@ -47,7 +47,7 @@ export const MANUAL = {
   'service-setup': {
     usage: '[--no-start] [--config FILE] [--data DIR]',
     brief: 'Print the script that installs the service on this host.',
-    more: 'Run it as yourself, and pipe it into "sudo sh". The script creates the user and the systemd unit, copies your configuration, keys and tokens to /etc/lockstep, moves your history to /var/lib/lockstep, and starts the service. It contains no secrets, and replaces nothing that the service already has.',
+    more: 'Run it as yourself, and pipe it into "sudo sh". The script creates the user and the systemd unit, copies your configuration, keys and tokens to /etc/lockstep, moves your history to /var/lib/lockstep, and starts the service. Once that runs, it renames your clusters.yaml, and removes the tokens from .env and the key that init wrote. It contains no secrets, and replaces nothing that the service already has.',
     options: {
       '--no-start': 'Neither enable nor start the service, as a cluster manager requires.',
       '--config': 'The configuration to install. Default: LOCKSTEP_CONFIG, then ./clusters.yaml.',
