@@ -18,7 +18,8 @@ import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import { DOCTOR_CARD } from '../../messages/cards/answers.ts';
 import { ARGUMENT_ERRORS } from '../../messages/cli/arguments.ts';
 import { formatShellUsage } from '../../messages/cli/manual.ts';
-import { checkAlertsFromShell } from '../shared/alert-checks.ts';
+import { findRunningStatus } from '../service/reload-status.ts';
+import { checkAlertsFromShell, listMissingSecrets } from '../shared/alert-checks.ts';
 import { expandBundledPaths } from '../shared/installation.ts';
 import { runLocalChecksWithoutLock, toConfigChecks } from '../shared/local-checks.ts';
 import { parseOptions, type PathOptions } from '../shared/options.ts';
@@ -102,6 +103,8 @@ async function checkChats(
   system: Pick<AppDeps, 'clock' | 'timers' | 'log'>,
 ): Promise<readonly DoctorCheck[]> {
   if (!hasChat(config) && config.webhookUrl === null) return [];
+  // Trying this shell's secrets would say nothing about a service that has others.
+  if (listMissingSecrets(config, findRunningStatus(config.dataDir)).length > 0) return [];
   const { checkConfiguredChats } = await import('../service/chats.ts');
   const { clock, timers, log } = system;
   return checkConfiguredChats({ access: config, clusters: config.clusters, clock, timers, log });

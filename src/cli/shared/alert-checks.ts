@@ -26,8 +26,15 @@ export async function checkAlertsFromShell(
   return checkAlertReach(store, config.clusters, outlets);
 }
 
-/** The other checks try this process's secrets, so they say nothing about a service that has others. */
-function checkSecrets(config: Config, { fingerprints }: ReloadStatus): readonly DoctorCheck[] {
+function checkSecrets(config: Config, running: ReloadStatus): readonly DoctorCheck[] {
+  const missing = listMissingSecrets(config, running);
+  if (missing.length === 0) return [];
+  const { text, next } = ALERT_REACH_TEXT.missingSecrets(missing);
+  return [{ id: 'secrets', target: 'service', state: 'fail', detail: text, next }];
+}
+
+/** Names the secrets of `config` that the running service lacks, or has with another value. */
+export function listMissingSecrets(config: Config, running: ReloadStatus | null): readonly string[] {
   const { slack, discord, webhookUrl, heartbeatUrl } = config;
   const secrets = {
     SLACK_BOT_TOKEN: slack?.botToken,
@@ -37,10 +44,7 @@ function checkSecrets(config: Config, { fingerprints }: ReloadStatus): readonly 
     LOCKSTEP_WEBHOOK_URL: webhookUrl,
     LOCKSTEP_HEARTBEAT_URL: heartbeatUrl,
   };
-  const missing = Object.entries(secrets)
-    .filter(([, secret]) => secret != null && fingerprints?.includes(getFingerprint(secret)) === false)
+  return Object.entries(secrets)
+    .filter(([, secret]) => secret != null && running?.fingerprints?.includes(getFingerprint(secret)) === false)
     .map(([name]) => name);
-  if (missing.length === 0) return [];
-  const { text, next } = ALERT_REACH_TEXT.missingSecrets(missing);
-  return [{ id: 'secrets', target: 'service', state: 'fail', detail: text, next }];
 }

@@ -117,7 +117,9 @@ test('no configuration, key or token stays behind', async () => {
 test('doctor fails until the service has a secret that was added', async () => {
   const file = '/etc/lockstep/LOCKSTEP_HEARTBEAT_URL';
   asRoot(`echo http://127.0.0.1:1/ping | install -m 0600 /dev/stdin ${file}; systemctl reload lockstep`);
-  expect(await asAda('sudo lockstep doctor --json', [], 1)).toContain('"id":"secrets"');
+  const report = await asAda('sudo lockstep doctor --json', [], 1);
+  expect(report).toContain('"id":"secrets"');
+  expect(report).not.toContain('slack-token');
   asRoot('systemctl restart lockstep');
   expect(await asAda('sudo lockstep doctor --json || :')).not.toContain('"id":"secrets"');
   asRoot(`rm ${file}; systemctl restart lockstep; test ! -e /run/lockstep/LOCKSTEP_HEARTBEAT_URL`);
