@@ -16,10 +16,6 @@ export const ALERT_REACH_TEXT = {
     text: "An alert would reach nobody, because the service has no token for the cluster's channel and there is no webhook.",
     next: "Set that chat's token or LOCKSTEP_WEBHOOK_URL, and restart the service.",
   }),
-  missingSecrets: (names: readonly string[]): Hint => ({
-    text: `The running service does not have the configured value of ${names.join(', ')}.`,
-    next: 'Restart the service. If that does not help, update its unit: lockstep service-setup | sudo sh',
-  }),
   noMention: (): Hint => ({
     text: "An alert would mention nobody in the cluster's channel, and there is no webhook.",
     next: "In clusters.yaml, list users or groups of the channel's chat under notify, which defaults to roles.operators.",

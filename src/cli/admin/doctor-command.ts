@@ -18,7 +18,7 @@ import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import { DOCTOR_CARD } from '../../messages/cards/answers.ts';
 import { ARGUMENT_ERRORS } from '../../messages/cli/arguments.ts';
 import { formatShellUsage } from '../../messages/cli/manual.ts';
-import { findRunningStatus } from '../service/reload-status.ts';
+import { findRunningStatus } from '../shared/reload-status.ts';
 import { checkAlertsFromShell, listMissingSecrets } from '../shared/alert-checks.ts';
 import { expandBundledPaths } from '../shared/installation.ts';
 import { runLocalChecksWithoutLock, toConfigChecks } from '../shared/local-checks.ts';

@@ -9,7 +9,7 @@ import { formatShellUsage } from '../../messages/cli/manual.ts';
 import { reportUsageError, printStderr, USAGE_EXIT } from '../shared/usage-error.ts';
 import { openDataDir } from '../shared/setup.ts';
 import { parseOptionsOnly } from '../shared/options.ts';
-import { readReloadStatus, type ReloadStatus } from './reload-status.ts';
+import { readReloadStatus, type ReloadStatus } from '../shared/reload-status.ts';
 
 const USAGE = formatShellUsage('reload');
 

@@ -6,7 +6,7 @@ import type { Config } from '../../config/load.ts';
 import type { Log } from '../../ports/system.ts';
 import { formatReloadFailed, formatScheduledRunCanceled } from '../../messages/cli/service.ts';
 import { reload, type ReloadResult, type ReloadInput } from './reload.ts';
-import { getFingerprint, writeReloadStatus } from './reload-status.ts';
+import { getFingerprint, writeReloadStatus } from '../shared/reload-status.ts';
 import type { Service } from './service.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { closeRemovedClusters } from '../../app/watch/removed-clusters.ts';

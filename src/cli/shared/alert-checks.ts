@@ -4,9 +4,9 @@ import { findServiceOutlets, predictOutlets } from '../../app/watch/alert-outlet
 import { checkAlertReach } from '../../app/watch/alert-reach.ts';
 import type { Config } from '../../config/load.ts';
 import { CHATS } from '../../domain/common/person.ts';
-import { ALERT_REACH_TEXT } from '../../messages/alert-reach.ts';
+import { formatMissingSecrets } from '../../messages/cli/service-setup.ts';
 import type { Store } from '../../ports/store.ts';
-import { findRunningStatus, getFingerprint, type ReloadStatus } from '../service/reload-status.ts';
+import { findRunningStatus, getFingerprint, type ReloadStatus } from './reload-status.ts';
 
 /** A running service is judged only by what it has, whatever this process can read. */
 export async function checkAlertsFromShell(
@@ -29,7 +29,7 @@ export async function checkAlertsFromShell(
 function checkSecrets(config: Config, running: ReloadStatus): readonly DoctorCheck[] {
   const missing = listMissingSecrets(config, running);
   if (missing.length === 0) return [];
-  const { text, next } = ALERT_REACH_TEXT.missingSecrets(missing);
+  const { text, next } = formatMissingSecrets(missing);
   return [{ id: 'secrets', target: 'service', state: 'fail', detail: text, next }];
 }
 

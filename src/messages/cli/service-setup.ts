@@ -32,3 +32,10 @@ export const SERVICE_SETUP_ERRORS = {
 export function formatNothingInstalled(command: string): string {
   return `Nothing was installed. To run this script: ${command} | sudo sh`;
 }
+
+export function formatMissingSecrets(names: readonly string[]): Hint {
+  return {
+    text: `The running service does not have the configured value of ${names.join(', ')}.`,
+    next: 'Restart the service. If that does not help, update its unit: lockstep service-setup | sudo sh',
+  };
+}

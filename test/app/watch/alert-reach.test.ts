@@ -3,7 +3,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { type AlertOutlets, saveServiceOutlets } from '../../../src/app/watch/alert-outlets.ts';
 import { checkAlertReach, listAlertNotices } from '../../../src/app/watch/alert-reach.ts';
 import { findWatchSetting, getWatchPeriod } from '../../../src/app/watch/watch-settings.ts';
-import { getFingerprint } from '../../../src/cli/service/reload-status.ts';
+import { getFingerprint } from '../../../src/cli/shared/reload-status.ts';
 import { checkAlertsFromShell } from '../../../src/cli/shared/alert-checks.ts';
 import type { Config } from '../../../src/config/load.ts';
 import { ALERT_REACH_TEXT } from '../../../src/messages/alert-reach.ts';
