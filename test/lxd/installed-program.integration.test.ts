@@ -36,6 +36,7 @@ describe.each(['sh', 'bash'])('the forced command under %s', (shell) => {
     'scp -t /tmp',
     'lockstep-member',
     'lockstep-member --ssh',
+    'lockstep-member --allow=snap version',
     'lockstep-member version; id',
     'lockstep-member version $(id)',
     'lockstep-member version\nid',
@@ -99,12 +100,23 @@ describe('the policy file', () => {
     'allow *\n',
     'deny database\n',
     'allow database never\n',
-  ])('denies a step with %j, names the line to add and logs the attempt', (policy) => {
+  ])('denies a step with %j, names the group and logs the attempt', (policy) => {
     const root = createMember(policy);
     const result = runForced(root, WAIT);
     expect(lastLine(result)).toMatch(/status=refused reason=not-allowed group=database$/);
-    expect(result.stderr).toContain('"allow database"');
+    expect(result.stderr).toContain('step group database');
     expect(root.journal()).toEqual(['denied: await-patch-consumed wait=1 timeout=30']);
+  });
+
+  test.each([
+    ['allow database\n', 'service,database', true],
+    ['allow database\n', 'service', false],
+    ['allow database\n', 'none', false],
+    ['allow database\n', '', false],
+    ['allow service\n', 'database', false],
+  ])('and the key must both allow a step: %j with --allow=%s', (policy, limit, isAllowed) => {
+    const result = runForced(createMember(policy), WAIT, 'sh', [`--allow=${limit}`]);
+    expect(lastLine(result)).toMatch(isAllowed ? /status=done$/ : /reason=not-allowed group=database$/);
   });
 
   test.each([

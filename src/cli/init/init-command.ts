@@ -125,7 +125,7 @@ async function makePlan(session: Session, file: ConfigFile, start: Start): Promi
   const answers = await askQuestions(dialog, { team: start.team, access: options.access }, options, target);
   const access = answers.access.access ?? target.access;
   const requested = { options: answers.access, access, addedGroups: options.addedGroups };
-  const policies = await chooseMemberPolicies(members, requested);
+  const policies = await chooseMemberPolicies(members, target, requested);
   const connection = { knownHostsLines, client, adminSshConfig: options.login.sshConfig, jump: jump.value };
   return ok({ file, target, members, policies, access, team: answers.team, ...connection });
 }

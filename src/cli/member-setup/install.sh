@@ -8,11 +8,15 @@
 #   KEYS        the public keys to authorize, one per line
 #   OTHER_KEYS  keep or remove: what happens to the account's other keys
 #   FROM        the addresses that may use these keys, `any`, or empty to keep the current restriction
-#   ALLOW       the step groups for the policy file, separated by spaces
-#   POLICY      replace or keep: what happens to an existing policy file
+#   ALLOW       the step groups of these keys, separated by spaces
+#   POLICY      replace or keep: what happens to the step groups that these keys already have
+#
+# Invariant: setting up one key never changes what another key may do. The policy file has the step groups of all keys
+# together, and `--allow` in a key's forced command limits that key to its own.
 PROGRAM=/usr/local/bin/lockstep-member
 POLICY_DIR=/etc/lockstep
 POLICY_FILE=$POLICY_DIR/member.conf
+POLICY_REPAIR="Run: chown root $POLICY_DIR $POLICY_FILE && chmod go-w $POLICY_DIR $POLICY_FILE"
 BACKUP_DIR=/var/snap/lxd/common/lockstep
 # This comment in /etc/passwd marks the accounts that this script created. It never changes any other account.
 ACCOUNT_MARK='Lockstep member access'
@@ -23,6 +27,7 @@ KEYS_FILE=$ACCOUNT_HOME/.ssh/authorized_keys
 # sudo reads its files in alphabetical order, and the last matching rule or setting wins.
 SUDOERS_FILE=/etc/sudoers.d/zz-$FILE_NAME
 FORCED_COMMAND="$PROGRAM --ssh"
+STEP_GROUPS='service instances database snap packages reboot disaster'
 NEWLINE='
 '
 
@@ -46,6 +51,8 @@ remove_empty_directory() {
 
 account_exists() { getent passwd "$ACCOUNT" >/dev/null; }
 
+list_accounts() { grep ":$ACCOUNT_MARK:" /etc/passwd | cut -d : -f 1; }
+
 is_own_account() { grep -q "^$ACCOUNT:[^:]*:[^:]*:[^:]*:$ACCOUNT_MARK:" /etc/passwd; }
 
 create_account() {
@@ -56,16 +63,70 @@ create_account() {
   report_change "created user $ACCOUNT"
 }
 
+# close_connections ACCOUNT: ends only sshd's own processes, so that a running step continues. A container's processes
+# can have the same user ID.
+close_connections() {
+  find /proc -maxdepth 1 -user "$1" 2>/dev/null | while read -r process; do
+    [ "$(readlink "$process/ns/pid")" = "$(readlink /proc/self/ns/pid)" ] || continue
+    if grep -aqsE "^sshd(-session)?: $1" "$process/cmdline"; then kill "${process#/proc/}" 2>/dev/null; fi
+  done
+}
+
 remove_account() {
   account_exists || return 0
+  close_connections "$ACCOUNT"
   group_id=$(id -g "$ACCOUNT")
-  # Without --force, userdel refuses while Lockstep is connected. That connection can no longer run anything.
+  # Without --force, userdel refuses while the account still has a process.
   must userdel --force "$ACCOUNT"
   case $(getent group "$ACCOUNT") in *":$group_id:") must groupdel "$ACCOUNT" ;; esac
   report_change "removed user $ACCOUNT"
 }
 
 # ---- Keys
+
+print_keys_path() { echo "$(getent passwd "$1" | cut -d : -f 6)/.ssh/authorized_keys"; }
+
+read_keys() { grep -s -v -e '^#' -e '^$' "$(print_keys_path "$1")"; }
+
+# write_keys ACCOUNT LINES: an open connection keeps the options with which it logged in, so it must not outlast its
+# line. sshd does not tell which key a connection has used, but Lockstep reconnects with those that remain. The lines
+# are sorted, so that the file does not depend on which installation wrote it last.
+write_keys() {
+  dropped_lines=$(read_keys "$1" | grep -v -x -F -e "$2")
+  write_file "$(print_keys_path "$1")" 644 "$(printf '%s\n' "$2" | sort)"
+  [ -z "$dropped_lines" ] || close_connections "$1"
+}
+
+select_key_line() { printf '%s\n' "$OLD_KEYS" | grep -F -m 1 -e " $1 "; }
+
+# list_key_groups LINES: prints the step groups that any of these keys may run.
+list_key_groups() {
+  for group in $POLICY_GROUPS; do
+    if printf '%s\n' "$1" | grep -Eq "command=\"$PROGRAM (--allow=[a-z,]*${group}[a-z,]* )?--ssh\""; then echo "$group"; fi
+  done | paste -s -d ' '
+}
+
+format_limit() { echo "--allow=${1:-none}" | tr ' ' ,; }
+
+# limit_keys GROUPS: adds a limit to the lines on standard input that have none.
+limit_keys() { sed "s|command=\"$FORCED_COMMAND\"|command=\"$PROGRAM $(format_limit "$1") --ssh\"|"; }
+
+# choose_groups KEY: a new key gets no groups from another installation's key. In a rotation, it gets those of the first
+# listed key that is already authorized, or of the keys that it replaces.
+choose_groups() {
+  if [ "$POLICY" = replace ] || [ ! -e "$POLICY_FILE" ]; then
+    echo "$ALLOW"
+    return 0
+  fi
+  known_line=$(printf '%s\n' "$1${ALLOW:+$NEWLINE$KEYS}" | while read -r key; do select_key_line "$key"; done | head -n 1)
+  if [ -n "$known_line" ]; then
+    list_key_groups "$known_line"
+  elif [ -n "$ALLOW" ] && [ -z "$KEPT_LINES" ]; then
+    echo "$POLICY_GROUPS"
+  else
+    echo "$ALLOW"
+  fi
+}
 
 # print_source_option LINE: prints the `from="...",` option of a line that this script wrote, if it has one.
 print_source_option() {
@@ -75,7 +136,7 @@ print_source_option() {
 # find_key_line KEY: prints the line of $OLD_KEYS with this key, or else the first line, so that a new key inherits the
 # address restriction of the key that it replaces.
 find_key_line() {
-  printf '%s\n' "$OLD_KEYS" | grep -F -m 1 -e " $1 " || printf '%s\n' "${OLD_KEYS%%"$NEWLINE"*}"
+  select_key_line "$1" || printf '%s\n' "${OLD_KEYS%%"$NEWLINE"*}"
 }
 
 format_key_line() {
@@ -84,23 +145,52 @@ format_key_line() {
     '') print_source_option "$(find_key_line "$1")" ;;
     *) printf 'from="%s",' "$FROM" ;;
   esac
-  printf 'restrict,command="%s" %s lockstep\n' "$FORCED_COMMAND" "$1"
+  printf 'restrict,command="%s" %s lockstep\n' "$FORCED_COMMAND" "$1" | limit_keys "$(choose_groups "$1")"
 }
 
-# Another Lockstep installation may use the same account, so its key stays unless the keys were listed explicitly. The
-# lines are sorted, so that the file does not depend on which installation wrote it last.
+# Another Lockstep installation may use this member, so its key stays unless the account's keys were listed explicitly.
+plan_keys() {
+  POLICY_GROUPS=$(list_policy_groups)
+  OLD_KEYS=$(read_keys "$ACCOUNT")
+  OTHER_LINES=$(printf '%s\n' "$OLD_KEYS" | grep -v -F -e "$KEYS")
+  KEPT_LINES=$(
+    [ "$OTHER_KEYS" = remove ] || [ -z "$OTHER_LINES" ] || printf '%s\n' "$OTHER_LINES"
+    for account in $(list_accounts); do [ "$account" = "$ACCOUNT" ] || read_keys "$account"; done
+  )
+  NEW_LINES=$(printf '%s\n' "$KEYS" | while read -r key; do format_key_line "$key"; done)
+  NEW_GROUPS=$(
+    kept_groups=$(list_key_groups "$KEPT_LINES")
+    for group in $STEP_GROUPS; do
+      case "$kept_groups $(printf '%s\n' "$NEW_LINES" | grep -o -e '--allow=[a-z,]*')" in *"$group"*) echo "$group" ;; esac
+    done | paste -s -d ' '
+  )
+  # Without other keys, the policy file alone says what a key with step groups may do.
+  if [ -z "$KEPT_LINES" ] && [ -n "$NEW_GROUPS" ]; then
+    NEW_LINES=$(printf '%s\n' "$NEW_LINES" | sed "s| $(format_limit "$NEW_GROUPS") | |")
+  fi
+}
+
+# Runs before the policy file gains a group, which not even a key that is about to be revoked may get.
+limit_existing_keys() {
+  [ -n "$KEPT_LINES$OTHER_LINES" ] || return 0
+  for account in $(list_accounts); do
+    lines=$(read_keys "$account" | limit_keys "$POLICY_GROUPS")
+    [ "$lines" = "$(read_keys "$account")" ] || write_keys "$account" "$lines"
+  done
+}
+
 install_keys() {
-  OLD_KEYS=$(grep -s -v -e '^#' -e '^$' "$KEYS_FILE")
-  other_lines=$(printf '%s\n' "$OLD_KEYS" | grep -v -F -e "$KEYS")
-  lines=$(printf '%s\n' "$KEYS" | while read -r key; do format_key_line "$key"; done)
-  [ "$OTHER_KEYS" = remove ] || lines=$lines${other_lines:+$NEWLINE$other_lines}
+  lines=$NEW_LINES
+  if [ -n "$OTHER_LINES" ] && [ "$OTHER_KEYS" = keep ]; then
+    lines=$lines$NEWLINE$(printf '%s\n' "$OTHER_LINES" | limit_keys "$POLICY_GROUPS")
+  fi
   make_root_directory "$ACCOUNT_HOME"
   make_root_directory "$ACCOUNT_HOME/.ssh"
-  write_file "$KEYS_FILE" 644 "$(printf '%s\n' "$lines" | sort)"
-  [ -n "$other_lines" ] || return 0
-  count=$(printf '%s\n' "$other_lines" | wc -l)
+  write_keys "$ACCOUNT" "$lines"
+  [ -n "$OTHER_LINES" ] || return 0
+  count=$(printf '%s\n' "$OTHER_LINES" | wc -l)
   if [ "$OTHER_KEYS" = remove ]; then
-    echo "revoked keys: $count. Their open connections stay open until you run: loginctl terminate-user $ACCOUNT"
+    echo "revoked keys: $count"
   else
     echo "other keys kept in $KEYS_FILE: $count. To revoke them, use lockstep member-setup --public-key."
   fi
@@ -135,19 +225,21 @@ verify_program() {
 # Keeps the comments of the existing file, unless a user other than root could have written them.
 format_policy() {
   if is_policy_protected 2>/dev/null; then
-    grep -aE -e '^[[:space:]]*(#|$)' -e "$(format_policy_pattern "$(echo "$ALLOW" | tr ' ' '|')")" "$POLICY_FILE"
-    for group in $ALLOW; do policy_lists "$group" || echo "allow $group"; done
+    grep -aE -e '^[[:space:]]*(#|$)' -e "$(format_policy_pattern "$(echo "$NEW_GROUPS" | tr ' ' '|')")" "$POLICY_FILE"
+    for group in $NEW_GROUPS; do policy_lists "$group" || echo "allow $group"; done
     return 0
   fi
   echo '# The step groups that Lockstep may run on this member, one line "allow GROUP" each. Without such a line, the'
   echo '# member is read-only. The groups are service, instances, database, snap, packages, reboot and disaster.'
-  for group in $ALLOW; do echo "allow $group"; done
+  for group in $NEW_GROUPS; do echo "allow $group"; done
 }
 
 # The directory may also hold the configuration of a Lockstep service, so an existing one keeps its owner and mode.
 install_policy() {
   [ -d "$POLICY_DIR" ] || make_root_directory "$POLICY_DIR"
-  if [ "$POLICY" = replace ] || [ ! -e "$POLICY_FILE" ]; then write_file "$POLICY_FILE" 644 "$(format_policy)"; fi
+  if [ "$POLICY" = replace ] || [ ! -e "$POLICY_FILE" ] || [ "$NEW_GROUPS" != "$POLICY_GROUPS" ]; then
+    write_file "$POLICY_FILE" 644 "$(format_policy)"
+  fi
 }
 
 # The same condition as in the program, which otherwise ignores the file.
@@ -160,22 +252,23 @@ format_policy_pattern() {
   printf '^[[:space:]]*allow[[:space:]]+(%s)([[:space:]]+#.*|[[:space:]]*)$' "$1"
 }
 
-policy_lists() { grep -Eq "$(format_policy_pattern "$1")" "$POLICY_FILE"; }
+policy_lists() { grep -Eqs "$(format_policy_pattern "$1")" "$POLICY_FILE"; }
 
-report_policy() {
-  allowed=
-  for group in service instances database snap packages reboot disaster; do
-    if policy_lists "$group"; then allowed=${allowed:+$allowed, }$group; fi
-  done
+list_policy_groups() {
+  for group in $STEP_GROUPS; do
+    if policy_lists "$group"; then echo "$group"; fi
+  done | paste -s -d ' '
+}
+
+report_access() {
+  POLICY_GROUPS=$(list_policy_groups)
+  allowed=$(list_key_groups "$NEW_LINES" | sed 's/ /, /g')
   if [ -n "$allowed" ] && ! is_policy_protected; then
     allowed=
     warn policy-ignored "$POLICY_FILE allows nothing while it is a link, or a user other than root can change it or its directory." \
-      "Run: chown root $POLICY_DIR $POLICY_FILE && chmod go-w $POLICY_DIR $POLICY_FILE"
-  elif [ -n "$allowed" ] && [ -z "$ALLOW" ]; then
-    warn policy-kept "$POLICY_FILE was kept and allows changes, so this key is not read-only." \
-      'To make the member read-only for every key, use --access read-only.'
+      "$POLICY_REPAIR"
   elif [ -z "$allowed" ] && [ -n "$ALLOW" ]; then
-    warn policy-kept "$POLICY_FILE was kept and allows no changes. To allow them, use --access restricted."
+    warn policy-kept 'this key stays read-only. To allow changes, use --access restricted.'
   fi
   if [ -z "$allowed" ]; then echo 'access: read-only'; else echo "access: restricted ($allowed)"; fi
 }
@@ -245,10 +338,31 @@ accepts_only_certificates() {
     ! sshd_setting 'PubkeyAccepted[a-z]*' | tr , '\n' | grep -q -v -e -cert-
 }
 
-check_sshd() {
+# load_sshd_settings ACCOUNT
+load_sshd_settings() {
   # The address only selects Match blocks. Without --from, it is one that is reserved for documentation.
   case $FROM in '' | any) address=192.0.2.1 ;; *) address=${FROM%%[/,]*} ;; esac
-  if ! SSHD_SETTINGS=$(sshd -T -C "user=$ACCOUNT,host=$address,addr=$address" 2>&1); then
+  SSHD_SETTINGS=$(sshd -T -C "user=$1,host=$address,addr=$address" 2>&1)
+}
+
+# Fails if a key could not be held to its own step groups. ForceCommand and certificates bypass the limit in its line.
+require_enforced_limits() {
+  if [ -n "$KEPT_LINES" ] && [ -e "$POLICY_FILE" ] && ! is_policy_protected; then
+    fail "$POLICY_FILE cannot be trusted with the step groups of the other keys, so nothing was changed" "$POLICY_REPAIR"
+  fi
+  all_lines=$(printf '%s\n' "$KEPT_LINES" | limit_keys "$POLICY_GROUPS")$NEWLINE$NEW_LINES
+  printf '%s\n' "$all_lines" | grep -e --allow= | grep -q -v -F -e " $(format_limit "$NEW_GROUPS") " || return 0
+  for account in "$ACCOUNT" $(list_accounts); do
+    load_sshd_settings "$account" || continue
+    if accepts_only_certificates || [ "$(sshd_setting ForceCommand)" = "$FORCED_COMMAND" ]; then
+      fail "sshd runs the same command for every key of $account, so the keys cannot have different step groups, and nothing was changed" \
+        "Give all keys the same groups with --public-key and --allow. Or let $account log in with plain keys and \"ForceCommand none\"."
+    fi
+  done
+}
+
+check_sshd() {
+  if ! load_sshd_settings "$ACCOUNT"; then
     warn sshd-unchecked "cannot check whether sshd lets $ACCOUNT in: $SSHD_SETTINGS"
     return 0
   fi
@@ -264,7 +378,7 @@ check_sshd() {
   reads_keys_file || suggest_override keys-file "sshd does not read $KEYS_FILE." 'AuthorizedKeysFile .ssh/authorized_keys'
   case $(sshd_setting ForceCommand) in
     none | "$FORCED_COMMAND") ;;
-    *) suggest_override force-command "ForceCommand in sshd_config overrides the key's command." "ForceCommand $FORCED_COMMAND" ;;
+    *) suggest_override force-command "ForceCommand in sshd_config overrides the key's command." 'ForceCommand none' ;;
   esac
 }
 
@@ -275,17 +389,20 @@ install_access() {
   for tool in sudo visudo useradd runuser; do
     command -v "$tool" >/dev/null || fail "$tool is not installed" 'apt install sudo passwd util-linux'
   done
+  plan_keys
+  require_enforced_limits
   SUDOERS=$(format_sudoers)
   validate_sudoers
   [ -d "${PROGRAM%/*}" ] || make_root_directory "${PROGRAM%/*}"
   write_file "$PROGRAM" 755 "$(print_program)"
+  limit_existing_keys
   install_policy
   create_account
   write_file "$SUDOERS_FILE" 440 "$SUDOERS"
   verify_program
   install_keys
   check_sshd
-  report_policy
+  report_access
 }
 
 update_access() {
@@ -301,7 +418,7 @@ remove_access() {
   remove_account
   remove_empty_directory "$ACCOUNT_HOME/.ssh"
   remove_empty_directory "$ACCOUNT_HOME"
-  other_account=$(grep -m 1 ":$ACCOUNT_MARK:" /etc/passwd | cut -d : -f 1)
+  other_account=$(list_accounts | head -n 1)
   if [ -n "$other_account" ]; then
     echo "kept $PROGRAM and $POLICY_FILE, which the user $other_account still uses. To remove it too, use --user $other_account."
     return 0

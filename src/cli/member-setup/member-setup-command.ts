@@ -110,6 +110,8 @@ function buildInstallSettings(
     otherKeys: publicKeyFile === undefined ? 'keep' : 'remove',
     from: options.from,
     ...choosePolicy(options, access.value),
+    // The file may also list the keys of other installations.
+    ...(publicKeyFile !== undefined && options.access === null && { policy: 'keep' }),
   });
 }
 

@@ -14,7 +14,7 @@ export interface InstallSettings {
   readonly from: string | null;
   /** Empty for read-only access. */
   readonly groups: readonly StepGroup[];
-  /** What happens to an existing policy file. */
+  /** What happens to the step groups that the keys already have. */
   readonly policy: 'keep' | 'replace';
 }
 

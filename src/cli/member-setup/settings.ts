@@ -128,14 +128,14 @@ export function chooseAccess(options: AccessOptions, cluster: ClusterConfig | nu
   });
 }
 
-/** Only an explicit option replaces a member's policy, so that updating the program never changes what it allows. */
+/** A restricted key keeps its groups unless an option replaces them, because the configuration does not list them. */
 export function choosePolicy(
   options: AccessOptions,
   access: InstalledAccess,
 ): Pick<InstallSettings, 'groups' | 'policy'> {
   return {
     groups: access === 'read-only' ? [] : (options.groups ?? DEFAULT_GROUPS),
-    policy: options.access === null ? 'keep' : 'replace',
+    policy: options.access === null && access === 'restricted' ? 'keep' : 'replace',
   };
 }
 

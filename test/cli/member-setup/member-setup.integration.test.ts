@@ -48,7 +48,7 @@ async function run(line: string) {
 }
 
 test.each([
-  ['watched', { ACCOUNT: 'monitor', ALLOW: '', POLICY: 'keep', OTHER_KEYS: 'keep', FROM: '' }],
+  ['watched', { ACCOUNT: 'monitor', ALLOW: '', POLICY: 'replace', OTHER_KEYS: 'keep', FROM: '' }],
   ['prod', { ACCOUNT: 'lockstep-member', ALLOW: 'service database', POLICY: 'keep' }],
   ['prod --allow snap,service', { ALLOW: 'service snap', POLICY: 'replace' }],
   ['prod --allow all', { ALLOW: 'service instances database snap packages reboot disaster' }],

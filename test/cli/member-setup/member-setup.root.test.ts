@@ -7,6 +7,8 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
+import { formatCallWords } from '../../../src/lxd/call.ts';
+import { buildProbeCall } from '../../../src/lxd/probe-calls.ts';
 import { CLI, ensureBuilt } from '../../support/runner/build.ts';
 import { type IsolatedSystem, startIsolatedSystem } from '../../support/installation/own-system.ts';
 import { makeTemporaryDirectory } from '../../support/system/temporary-directory.ts';
@@ -49,7 +51,7 @@ function setUp(access: string, ...args: readonly string[]): readonly string[] {
 /** The copy has its own network, so this reaches only its own sshd. */
 function logIn(command: string, key = 'first', options = ''): ReturnType<IsolatedSystem['exec']> {
   const client = '-F none -o BatchMode=yes -o StrictHostKeyChecking=accept-new -o LogLevel=ERROR';
-  return system.exec(`ssh ${client} ${options} -i ${key} lockstep-member@127.0.0.1 '${command}'`);
+  return system.exec(`ssh ${client} ${options} -o User=lockstep-member -i ${key} 127.0.0.1 '${command}'`);
 }
 
 function configureSshd(text: string): void {
@@ -65,7 +67,7 @@ beforeAll(async () => {
   ensureBuilt();
   system = await startIsolatedSystem();
   runShell('ssh-keygen -A; rm -f /run/nologin; systemctl start systemd-user-sessions');
-  for (const key of ['first', 'second', 'ca']) {
+  for (const key of ['first', 'second', 'third', 'ca']) {
     runShell(`ssh-keygen -q -t ed25519 -N '' -f ${key}`);
     for (const file of [key, `${key}.pub`])
       writeFileSync(join(directory.path, file), readFileSync(system.hostPath(`/root/${file}`)), { mode: 0o600 });
@@ -130,8 +132,6 @@ test('an update repairs the files and keeps the policy, unless an option replace
   runShell(`echo outdated > /usr/local/bin/lockstep-member; chown lockstep-member ${KEYS_FILE}`);
   expect(setUp('restricted').slice(0, 2)).toEqual(['wrote /usr/local/bin/lockstep-member', `wrote ${KEYS_FILE}`]);
   expect(readAllowed()).toEqual(['database']);
-  expect(listWarnings(setUp('read-only'))).toEqual(['policy-kept']);
-  expect(readAllowed()).toEqual(['database']);
   setUp('restricted', '--allow', 'all');
   expect(readAllowed()).toEqual(['database', 'service', 'instances', 'snap', 'packages', 'reboot', 'disaster']);
   setUp('restricted', '--access', 'read-only');
@@ -161,6 +161,142 @@ test("keeps another installation's key, and revokes it only with --public-key", 
   expect([logIn(VERSION_CALL).code, logIn(VERSION_CALL, 'second').code]).toEqual([0, 0]);
   setUp('read-only', '--public-key', 'second.pub');
   expect([logIn(VERSION_CALL).code, logIn(VERSION_CALL, 'second').code]).toEqual([255, 0]);
+});
+
+describe('the step groups of a key', () => {
+  const REPAIR = 'service,database';
+  const MAINTAIN = 'service,instances,database,snap,packages,reboot';
+  const PROBE = `lockstep-member ${formatCallWords(buildProbeCall({ nonce: 'abcdef0123456789' }))}`;
+  const STEP = 'lockstep-member await-patch-consumed wait=1 timeout=30';
+  const SHARED = '-o ControlPath=/run/shared';
+
+  /** Sets up an installation that has its own configuration and key. */
+  function install(key: string, groups: string, user = 'lockstep-member'): readonly string[] {
+    const script = printScript('restricted', '--allow', groups || 'watch', '--user', user);
+    return runShell('sh', script.replace(readKey('first'), readKey(key))).split('\n');
+  }
+
+  const readKey = (key: string): string => runShell(`cut -d ' ' -f 2 ${key}.pub`).trim();
+  const connect = (key: string) => logIn(VERSION_CALL, key, `${SHARED} -o ControlMaster=yes -o ControlPersist=600`);
+  const isConnected = (): boolean => system.exec(`sleep 0.3; ssh ${SHARED} -O check 127.0.0.1`).code === 0;
+
+  /** Returns what the probe reports, after checking it against a step of the group `database`. */
+  function readGroups(key: string, user = 'lockstep-member'): string {
+    const groups = /^groups (.*)$/m.exec(logIn(PROBE, key, `-l ${user}`).said)?.[1] ?? 'no answer';
+    expect(logIn(STEP, key, `-l ${user}`).said.includes('reason=not-allowed')).toBe(!groups.includes('database'));
+    return groups.split(',').sort().join();
+  }
+
+  const expectGroups = (key: string, groups: string, user?: string): void =>
+    expect(readGroups(key, user), key).toBe(groups.split(',').sort().join());
+
+  function listKeys(...keys: readonly string[]): readonly string[] {
+    writeFileSync(join(directory.path, 'keys.pub'), runShell(`cat ${keys.map((key) => `${key}.pub`).join(' ')}`));
+    return ['--public-key', 'keys.pub'];
+  }
+
+  const pairs = [
+    ['', MAINTAIN],
+    [REPAIR, MAINTAIN],
+    [REPAIR, 'disaster'],
+  ];
+  test.each([...pairs, ...pairs.map((pair) => pair.toReversed())])(
+    'stay "%s" when another key gets "%s"',
+    (first, second) => {
+      install('first', first);
+      install('second', second);
+      expect(setUp(first === '' ? 'read-only' : 'restricted').at(-1)).toBe('unchanged');
+      expectGroups('first', first);
+      expectGroups('second', second);
+    },
+  );
+
+  test.each([
+    ['', MAINTAIN],
+    [MAINTAIN, ''],
+  ])('stay "%s" if its line has no limit, when another account gets "%s"', (first, second) => {
+    install('first', first);
+    runShell(`sed -i 's/ --allow=[a-z,]*//' ${KEYS_FILE}`);
+    install('second', second, 'monitor');
+    expectGroups('first', first);
+    expectGroups('second', second, 'monitor');
+    setUp('read-only', '--user', 'monitor', '--remove');
+  });
+
+  test('do not grow on a connection that was open before another key was set up', () => {
+    install('first', 'service');
+    connect('first');
+    install('second', MAINTAIN);
+    expect(logIn(STEP, 'first', SHARED).said).toContain('reason=not-allowed');
+  });
+
+  test('are none once a read-only configuration sets it up again', () => {
+    setUp('restricted', ...listKeys('first', 'second'), '--allow', 'maintain');
+    setUp('read-only');
+    expectGroups('first', '');
+    expectGroups('second', MAINTAIN);
+  });
+
+  test("are not another installation's, and survive a rotation", () => {
+    install('second', 'disaster');
+    setUp('restricted');
+    expectGroups('first', REPAIR);
+    setUp('restricted', ...listKeys('third', 'first', 'second'));
+    expectGroups('third', REPAIR);
+    expectGroups('second', 'disaster');
+    setUp('restricted', ...listKeys('third'));
+    expectGroups('third', REPAIR);
+    expect(readAllowed()).toEqual(['service', 'database']);
+  });
+
+  test('follow an edit of the policy file, which for several keys can only take a group away', () => {
+    install('first', 'service');
+    runShell(`echo 'allow database' >> ${POLICY_FILE}`);
+    expectGroups('first', REPAIR);
+    install('second', '');
+    runShell(`printf 'allow service\\nallow snap\\n' > ${POLICY_FILE}`);
+    expectGroups('first', 'service');
+    expectGroups('second', '');
+  });
+
+  test.each([
+    ['ForceCommand', () => configureSshd('ForceCommand /usr/local/bin/lockstep-member --ssh')],
+    ['an unprotected policy file', () => runShell(`chmod o+w ${POLICY_FILE}`)],
+  ])('cannot be kept apart with %s, so the script changes nothing', (_name, prepare) => {
+    install('second', '');
+    prepare();
+    const before = runShell(LIST_STATE);
+    const { code, said } = system.exec('sh', printScript('restricted', '--allow', 'maintain'));
+    expect({ code, said }).toEqual({ code: 1, said: expect.stringContaining('nothing was changed') });
+    expect(runShell(LIST_STATE)).toBe(before);
+  });
+
+  test('an unchanged key keeps its connection', () => {
+    setUp('restricted');
+    connect('first');
+    setUp('restricted', '--allow', 'maintain');
+    expect(isConnected()).toBe(true);
+  });
+
+  test("a revoked key loses its connection, but its step and the administrator's login continue", () => {
+    const admin = 'ssh -F none -o StrictHostKeyChecking=accept-new -i third root@127.0.0.1';
+    runShell('install -D -m 600 third.pub .ssh/authorized_keys');
+    setUp('restricted');
+    connect('first');
+    const patch = '/var/snap/lxd/common/lxd/database/patch.global.sql';
+    runShell(`install -D /dev/null ${patch}`);
+    const step = 'lockstep-member await-patch-consumed wait=60 timeout=70';
+    system.execInBackground(`ssh -F none ${SHARED} lockstep-member@127.0.0.1 '${step}'`);
+    const findStep = "grep -las 'timeout.-k.5.7[0]' /proc/[0-9]*/cmdline";
+    const running = runShell(`for _ in $(seq 100); do ! ${findStep} || exit 0; sleep 0.1; done; exit 1`);
+
+    const said = runShell(`${admin} sh`, printScript('restricted', '--public-key', 'second.pub'));
+    expect(said).toContain('revoked keys: 1\naccess: restricted (service, database)\nchanged\n');
+    expect(isConnected()).toBe(false);
+    expect(logIn(VERSION_CALL, 'first', SHARED).code).toBe(255);
+    expect(runShell(`${findStep} || :`)).toBe(running);
+    runShell(`rm ${patch}`);
+  });
 });
 
 test('the address restriction survives an update and a key rotation', () => {

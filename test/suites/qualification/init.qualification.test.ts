@@ -168,7 +168,7 @@ test("asks for the sudo password once, and a second administrator's setup keeps 
   const output = await expectExit(0, workstation.runInTerminal(INIT, answers));
   expect(output.match(/sudo password/g)).toHaveLength(2);
   expect(output).not.toContain('secret');
-  expect(output).toContain('policy-kept');
+  expect(output).toContain('access: read-only');
   expect(await lab.must('m3', 'ls /tmp; cat /lab/state/sudo.log')).not.toContain('executed');
   expect(await lab.must('m3', 'cat /etc/lockstep/member.conf')).toContain('allow database');
   await expectExit(0, workstation.run(`${DOCTOR} --config first/clusters.yaml`));

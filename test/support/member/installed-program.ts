@@ -21,8 +21,12 @@ export function installProgram(root: FakeMemberRoot, policy: string | null): voi
 }
 
 /** `request` is the command line that the SSH client asked for, or undefined for an interactive login. */
-export function runForced(root: FakeMemberRoot, request: string | undefined, shell = 'sh') {
+export function runForced(root: FakeMemberRoot, request: string | undefined, shell = 'sh', options: string[] = []) {
   const env = { PATH: '/usr/bin:/bin', ...(request === undefined ? {} : { SSH_ORIGINAL_COMMAND: request }) };
-  const result = spawnSync(shell, [root.at(PROGRAM_PATH), '--ssh'], { cwd: root.path, env, encoding: 'utf8' });
+  const result = spawnSync(shell, [root.at(PROGRAM_PATH), ...options, '--ssh'], {
+    cwd: root.path,
+    env,
+    encoding: 'utf8',
+  });
   return { code: result.status, stdout: result.stdout, stderr: result.stderr };
 }

@@ -1,13 +1,22 @@
 # The unprivileged entry point of the installed program. sshd starts it as `lockstep-member --ssh`, whatever the client
 # asked for, and passes the client's command line in SSH_ORIGINAL_COMMAND. That line is split at spaces and never
 # executed. Only the same program is started as root, so sudo's log shows the whole request.
+#
+# With `--allow=GROUP,...` before `--ssh`, the key may run only those of the member's step groups. A program that does
+# not know this option refuses the whole call.
 
 usage_error() {
   printf 'lockstep-member: %s\n' "$1" >&2
   exit 64
 }
 
-ENTRY=direct
+ENTRY=direct KEY_LIMIT=
+case ${1:-} in
+  --allow=*)
+    KEY_LIMIT=$1
+    shift
+    ;;
+esac
 case ${1:-} in
   --ssh)
     request=${SSH_ORIGINAL_COMMAND:-}
@@ -28,7 +37,7 @@ case ${1:-} in
     exit 0
     ;;
 esac
-[ "$(id -u)" = 0 ] || exec sudo -n -- "$PROGRAM" "$@"
+[ "$(id -u)" = 0 ] || exec sudo -n -- "$PROGRAM" ${KEY_LIMIT:+"$KEY_LIMIT"} "$@"
 if [ "$1" = --forced ]; then
   ENTRY=--forced
   shift

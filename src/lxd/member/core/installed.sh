@@ -5,7 +5,8 @@
 
 POLICY_FILE="$ROOT/etc/lockstep/member.conf"
 
-# Sets $ALLOWED to the allowed groups, each followed by a comma. A file that others can change allows nothing.
+# Sets $ALLOWED to the groups that the member and the key allow, each followed by a comma.
+# A file that others can change allows nothing.
 load_policy() {
   ALLOWED=
   is_protected_file "$POLICY_FILE" "${POLICY_FILE%/*}" || return 0
@@ -14,6 +15,7 @@ load_policy() {
     group_name=${group_name%[[:cntrl:]]}
     [ "$directive" = allow ] || continue
     case $comment in '' | [[:cntrl:]] | '#'*) ;; *) continue ;; esac
+    [ -z "$KEY_LIMIT" ] || case ",${KEY_LIMIT#--allow=}," in *",$group_name,"*) ;; *) continue ;; esac
     case $group_name in service | instances | database | snap | packages | disaster | reboot) ALLOWED="$ALLOWED$group_name," ;; esac
   done <"$POLICY_FILE"
 }
@@ -27,8 +29,8 @@ require_group() {
     *) case ",$ALLOWED" in *",$GROUP,"*) return 0 ;; esac ;;
   esac
   timeout -k 1 2 logger -t lockstep-member -p auth.warning -- "denied: $COMMAND $ARGUMENTS" 2>/dev/null
-  [ "$GROUP" != any ] || reject "this member is read-only: $POLICY_FILE allows no step group" reason=not-allowed
-  reject "$COMMAND needs the line \"allow $GROUP\" in $POLICY_FILE" reason=not-allowed "group=$GROUP"
+  [ "$GROUP" != any ] || reject 'this key is read-only' reason=not-allowed
+  reject "$COMMAND needs the step group $GROUP, which this key does not have" reason=not-allowed "group=$GROUP"
 }
 
 # Prints the lines that describe the member's policy, for the probe.
