@@ -7,6 +7,7 @@ import { isIPv4, isIPv6 } from 'node:net';
 import { CLUSTER_NAME_PATTERN } from '../domain/common/ids.ts';
 import { CHATS, limitMentions, MAX_MENTIONS } from '../domain/common/person.ts';
 import { quoteForError } from '../domain/common/quoting.ts';
+import { SHARED_ACCOUNTS } from '../domain/policy/identity.ts';
 import {
   CLUSTER_NAME,
   DEFAULT_PORT,
@@ -80,11 +81,24 @@ function rejectEmptyKeys(
   }
 }
 
+/** Approvals take two entries for two people, so no entry may share an account or its name with another person. */
 function checkPeople(context: ParseContext, people: Field | undefined): void {
   rejectEmptyKeys(context, people, 'identities');
   const owners = new Map<string, string>();
+  const spellings = new Map<string, string>();
   for (const [name, entry] of people?.keys ?? []) {
-    for (const principal of parseValidItems(entry, IDENTITY)) {
+    const folded = name
+      .normalize('NFKC')
+      .toLowerCase()
+      .replaceAll(/[\s.'_-]/g, '');
+    const similar = spellings.get(folded);
+    if (similar === undefined) spellings.set(folded, name);
+    else reportError(context, entry, CLUSTER_CONFIG_ERRORS.similarNames(similar, name));
+    const identities = parseValidItems(entry, IDENTITY);
+    const shared = identities.filter((identity) => SHARED_ACCOUNTS.includes(identity));
+    if (shared.length > 0 && shared.length < identities.length)
+      reportError(context, entry, CLUSTER_CONFIG_ERRORS.sharedAccount(name, shared));
+    for (const principal of identities) {
       const owner = owners.get(principal);
       if (owner !== undefined) {
         reportError(context, entry, {

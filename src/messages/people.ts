@@ -49,7 +49,7 @@ export function formatUnlinkedApproval({
 }
 
 export function formatSharedAccountApproval(account: string): string {
-  return `Everyone with sudo can act as ${account}, so Lockstep cannot tell who you are. Log in under your own name, and use sudo. If only you use this account, list it with your others under people in clusters.yaml.`;
+  return `Everyone with sudo can act as ${account}, so Lockstep cannot tell who you are. Log in under your own name, and use sudo.`;
 }
 
 /** The way out that needs no change to the configuration, and so also works while the chat is down. */

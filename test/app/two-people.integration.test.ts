@@ -2,13 +2,21 @@
  * With default approval settings, no run starts unless two people took part, whatever accounts they use and whatever
  * `people` says about them. Two people can always start it, in each of the ways that a refusal names.
  */
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import fc from 'fast-check';
 import { afterEach, describe, expect, test } from 'vitest';
 import { COMMANDS } from '../../commands/index.ts';
 import { CONSOLE_ADDRESS, toPerson } from '../../src/adapters/console/session.ts';
 import { createInbound } from '../../src/app/inbound/inbound.ts';
+import { addTeam } from '../../src/cli/init/config-edits.ts';
+import { editConfig } from '../../src/cli/init/config-file.ts';
+import { parseTeam } from '../../src/cli/init/team.ts';
+import { listPeopleNames } from '../../src/config/people.ts';
 import { getPlatform, type Person } from '../../src/domain/common/person.ts';
+import type { ClusterConfig } from '../../src/domain/observation/cluster-config.ts';
 import { evaluateApprovals } from '../../src/domain/policy/approval-validity.ts';
+import { goodYaml, loadErrors, requireConfig } from '../config/support.ts';
 import { downgradedAll } from '../support/decisions/planning.ts';
 import { aCluster, aPerson, type ClusterOptions } from '../support/observation/cluster.ts';
 import { createWorld, type World } from './world.ts';
@@ -33,7 +41,8 @@ function buildCluster({ approvals, people }: ClusterOptions) {
   return aCluster({ roles: { operators: EVERYONE, approvers: EVERYONE }, approvals, people });
 }
 
-test('for every link and every three accounts, each approval that counts is by a further person', () => {
+/** Counts the approvals that count for any three accounts, and lists the cases in which one is not by a further person. */
+function tryEveryApproval(cluster: ClusterConfig, actors: ReturnType<typeof listActors>) {
   const plan = { strategy: 'patch-in-place' } as never;
   const toApproval = ({ account }: { account: string }) => ({
     record: { by: account, describedAs: account, at: 0, decision: 'approve', reason: null } as const,
@@ -41,24 +50,66 @@ test('for every link and every three accounts, each approval that counts is by a
   });
   const wrong: string[] = [];
   let accepted = 0;
-  for (const ada of listSubsets([...ACCOUNTS.ada, ROOT]))
-    for (const ben of listSubsets(ACCOUNTS.ben)) {
-      const cluster = buildCluster({ people: toPeople(ada, ben) });
-      // Listing root under Ada says that Ben does not use it.
-      const actors = listActors('ada', 'ben').filter(
-        ({ human, account }) => human === 'ada' || account !== ROOT || !ada.includes(ROOT),
-      );
-      for (const requester of actors)
-        for (const approvers of actors.flatMap((first) => actors.map((second) => [first, second]))) {
-          const run = { plan, requestedBy: requester.account };
-          const { length } = evaluateApprovals(cluster, run, approvers.map(toApproval)).counting;
-          const others = new Set(approvers.map(({ human }) => human).filter((human) => human !== requester.human));
-          if (length > others.size) wrong.push(JSON.stringify({ ada, ben, requester, approvers }));
-          accepted += length;
-        }
+  for (const requester of actors)
+    for (const approvers of actors.flatMap((first) => actors.map((second) => [first, second]))) {
+      const run = { plan, requestedBy: requester.account };
+      const { length } = evaluateApprovals(cluster, run, approvers.map(toApproval)).counting;
+      const others = new Set(approvers.map(({ human }) => human).filter((human) => human !== requester.human));
+      if (length > others.size) wrong.push(JSON.stringify({ people: cluster.people, requester, approvers }));
+      accepted += length;
     }
-  expect(wrong.slice(0, 3)).toEqual([]);
-  expect(accepted).toBeGreaterThan(0);
+  return { wrong, accepted };
+}
+
+function expectOnlyFurtherPeople(results: readonly ReturnType<typeof tryEveryApproval>[]): void {
+  expect(results.flatMap(({ wrong }) => wrong).slice(0, 3)).toEqual([]);
+  expect(results.some(({ accepted }) => accepted > 0)).toBe(true);
+}
+
+test('for every link and every three accounts, each approval that counts is by a further person', () => {
+  const files = listSubsets(ACCOUNTS.ada).flatMap((ada) => listSubsets(ACCOUNTS.ben).map((ben) => toPeople(ada, ben)));
+  expectOnlyFurtherPeople(files.map((people) => tryEveryApproval(buildCluster({ people }), listActors('ada', 'ben'))));
+});
+
+test('that also holds for every file that a sequence of init commands can write', () => {
+  const listTyped = (name: string, [slack, , login]: readonly string[]) =>
+    ['', slack, login, ROOT].map((account) => `${name} ${account}`);
+  const typed = [
+    ...listTyped('ada', ACCOUNTS.ada),
+    ...listTyped('Ada', ACCOUNTS.ada),
+    ...listTyped('ben', ACCOUNTS.ben),
+  ];
+  const load = (yaml: string) => requireConfig({ yaml }).clusters[0];
+  function init(text: string, person: string): string | undefined {
+    const target = { name: 'prod', configured: load(text), knownPeople: listPeopleNames(text) };
+    const team = parseTeam({ channels: [], people: [person] }, target.knownPeople);
+    const file = { path: join(tmpdir(), 'clusters.yaml'), serviceOwner: null, existing: { text } };
+    return team.ok ? editConfig(file, addTeam(target, team.value)).value?.text : undefined;
+  }
+
+  // A command with several accounts or people writes what a sequence of these does. Order does not matter to the rules.
+  const describeFile = (text: string): string =>
+    [...listPeopleNames(text), ...(load(text).people ?? []).map((one) => one.toSorted().join())].sort().join(' ');
+  const files = new Map([['', goodYaml()]]);
+  for (const text of files.values())
+    for (const written of typed.flatMap((person) => init(text, person) ?? []))
+      if (!files.has(describeFile(written))) files.set(describeFile(written), written);
+
+  expect(files.size).toBe(28);
+  const links = new Map([...files.values()].map(load).map(({ people }) => [JSON.stringify(people), people]));
+  expectOnlyFurtherPeople(
+    [...links.values()].map((people) => tryEveryApproval(buildCluster({ people }), listActors('ada', 'ben'))),
+  );
+});
+
+test.each([
+  ['{cron: [console:root], ada: [slack:U01ADA]}', []],
+  ['{cron: [console:root, console:lockstep]}', []],
+  ['{ada: [slack:U01ADA, console:root]}', [expect.stringContaining('Everyone with sudo')]],
+  ['{ada: [console:ada, console:lockstep]}', [expect.stringContaining('Everyone with sudo')]],
+  ['{ada: [slack:U01ADA], ADA: [console:ada]}', [expect.stringContaining('differ only in case')]],
+])('a file that was written by hand with the people %s', (people, errors) => {
+  expect(loadErrors({ yaml: `people: ${people}\n${goodYaml()}` })).toEqual(errors);
 });
 
 describe('through the commands', () => {

@@ -1,5 +1,6 @@
 /** Changes only the channels and people of a configured cluster, which needs no login on the members. */
 import { listPeopleNames } from '../../config/people.ts';
+import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import { INIT_MESSAGES } from '../../messages/cli/init.ts';
 import { reportUsageError } from '../shared/usage-error.ts';
 import { INCOMPLETE_EXIT, reloadIfRunning, reportIncomplete, saveConfig } from './apply-plan.ts';
@@ -19,14 +20,15 @@ export async function changeTeam(
   dialog: Dialog,
   options: InitOptions,
   file: ConfigFile,
-  cluster: string,
+  configured: ClusterConfig,
 ): Promise<number> {
-  const team = parseTeam(options, listPeopleNames(file.existing?.text ?? ''));
-  const config = team.ok ? editConfig(file, addTeam(cluster, team.value)) : team;
+  const target = { name: configured.name, configured, knownPeople: listPeopleNames(file.existing?.text ?? '') };
+  const team = parseTeam(options, target.knownPeople);
+  const config = team.ok ? editConfig(file, addTeam(target, team.value)) : team;
   if (!config.ok) return reportUsageError(config.error);
   const { diff } = config.value;
   dialog.print(
-    `Plan for the cluster "${cluster}":`,
+    `Plan for the cluster "${target.name}":`,
     ...INIT_MESSAGES.configChange(formatPath(file.path), 'Change', diff),
   );
   if (options.isDryRun) {

@@ -5,7 +5,7 @@ import type { ClusterConfig, Member, SshClient } from '../../domain/observation/
 import { formatHop, requireRoute } from '../../domain/observation/ssh-route.ts';
 import type { InstalledAccess } from '../member-setup/settings.ts';
 import { getConfiguredHost, type MemberRoute } from './ssh-config.ts';
-import type { Team } from './team.ts';
+import { onlyAddsAccounts, type Team, type TeamTarget } from './team.ts';
 
 export interface RoutedMember {
   readonly name: string;
@@ -84,8 +84,9 @@ export function changeUser({ name, members, ssh }: ClusterConfig, user: string):
   ];
 }
 
-export function addTeam(cluster: string, { channels, members }: Team): readonly YamlEdit[] {
-  const names = members.map(({ name }) => name);
+export function addTeam(target: TeamTarget, { channels, members }: Team): readonly YamlEdit[] {
+  const cluster = target.name;
+  const names = members.filter((member) => !onlyAddsAccounts(member, target)).map(({ name }) => name);
   const roles = names.length === 0 ? [] : ['operators', 'approvers'];
   return [
     ...channels.map(({ platform, id }) => set(['clusters', cluster, 'channels', platform], id)),

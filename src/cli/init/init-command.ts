@@ -52,7 +52,7 @@ export async function initCommand(args: readonly string[]): Promise<number> {
       next: `${command} --yes`,
     });
   }
-  if (named.value !== null && changesOnlyTeam(options)) return changeTeam(dialog, options, file, named.value.name);
+  if (named.value !== null && changesOnlyTeam(options)) return changeTeam(dialog, options, file, named.value);
   const sshConfig = chooseSshConfig(options.login, named.value, file.serviceOwner);
   const ssh = openAdminSsh({ sshConfig, isInteractive: dialog.isInteractive });
   const session = { options, dialog, ssh, command };

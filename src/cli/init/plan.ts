@@ -44,7 +44,7 @@ export function planSshConfig(plan: Plan): NewFile | null {
 
 /** Returns clusters.yaml as it is once the members in `setUp` have been set up. */
 export function planConfig(plan: Plan, setUp: readonly string[]): Result<EditedYaml, Hint> {
-  return editConfig(plan.file, [...listClusterEdits(plan, setUp), ...addTeam(plan.target.name, plan.team)]);
+  return editConfig(plan.file, [...listClusterEdits(plan, setUp), ...addTeam(plan.target, plan.team)]);
 }
 
 /** A new cluster's paths are relative, so that its files can be copied together. */

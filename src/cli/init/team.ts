@@ -2,15 +2,17 @@
 import { isIndividual, parseDiscordChannel, parsePrincipal, parseSlackChannel } from '../../config/values.ts';
 import type { CHATS } from '../../domain/common/person.ts';
 import { err, ok, type Result } from '../../domain/common/result.ts';
+import { SHARED_ACCOUNTS } from '../../domain/policy/identity.ts';
 import { TEAM_ERRORS } from '../../messages/cli/init-questions.ts';
 import type { Hint } from '../../text/hint.ts';
+import type { Target } from './target.ts';
 
 export interface Channel {
   readonly platform: (typeof CHATS)[number];
   readonly id: string;
 }
 
-/** Someone who becomes an operator and an approver. */
+/** Someone who becomes an operator and an approver, or only gets more accounts. */
 export interface TeamMember {
   /** What the roles list: a name under `people`, or a group. */
   readonly name: string;
@@ -22,6 +24,8 @@ export interface Team {
   readonly channels: readonly Channel[];
   readonly members: readonly TeamMember[];
 }
+
+export type TeamTarget = Pick<Target, 'name' | 'configured' | 'knownPeople'>;
 
 const PERSON_NAME = /^\p{L}[\p{L}\p{M}\p{N} .'_-]{0,63}$/u;
 /** The digit tells an ID from a name in capitals. */
@@ -64,10 +68,19 @@ export function parseTeamMember(typed: string, knownNames: readonly string[]): R
   const accounts = words.slice(firstAccount).map(toPrincipal);
   const invalid = accounts.find((account) => account === '*' || !parsePrincipal(account).ok);
   if (invalid !== undefined) return err(TEAM_ERRORS.account(invalid));
-  const group = accounts.find((account) => !isIndividual(account));
+  // A shared login stands for everyone with sudo, as a group does for its users.
+  const group = accounts.find((account) => !isIndividual(account) || SHARED_ACCOUNTS.includes(account));
   if (group !== undefined)
     return words.length === 1 ? ok({ name: group, accounts: [] }) : err(TEAM_ERRORS.group(group));
   return PERSON_NAME.test(name) ? ok({ name, accounts }) : err(TEAM_ERRORS.name(typed));
+}
+
+/** Whether a configured cluster knows the person already, so that the accounts are added without any role. */
+export function onlyAddsAccounts({ name, accounts }: TeamMember, { configured, knownPeople }: TeamTarget): boolean {
+  if (configured === null || accounts.length === 0) return false;
+  const { viewers = [], operators, approvers } = configured.roles;
+  const listed = [...viewers, ...operators, ...approvers, ...configured.approvals.breakGlass];
+  return knownPeople.includes(name) || accounts.some((account) => listed.includes(account));
 }
 
 function toPrincipal(word: string): string {

@@ -10,6 +10,14 @@ export type DuplicateMemberField =
 const OPENSSH_FEATURES = { chain: 'a chain of jump hosts', config: 'OpenSSH configuration files' } as const;
 
 export const CLUSTER_CONFIG_ERRORS = {
+  similarNames: (first: string, second: string): Hint => ({
+    text: `${quoteForError(first)} and ${quoteForError(second)} differ only in case or punctuation, so one person could count as two.`,
+    next: `List all accounts of that person under ${quoteForError(first)}, or give a second person a distinct name.`,
+  }),
+  sharedAccount: (name: string, shared: readonly string[]): Hint => ({
+    text: `Everyone with sudo can act as ${shared.join(' or ')}, so it cannot be an account of ${quoteForError(name)}.`,
+    next: `Remove it from this entry. To keep its roles, list ${shared.join(' and ')} in the roles themselves.`,
+  }),
   name: (name: string): Hint => ({
     text: `${quoteForError(name)} is not a valid cluster name.`,
     next: 'Use at most 63 letters, digits, dots, hyphens and underscores.',

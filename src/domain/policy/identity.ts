@@ -7,7 +7,7 @@ import type { ClusterConfig } from '../observation/cluster-config.ts';
 import type { MissingLink } from '../timeline/access-params.ts';
 
 /** Everyone with sudo can act as root or as the service's user. */
-const SHARED_ACCOUNTS: readonly string[] = ['console:root', 'console:lockstep'];
+export const SHARED_ACCOUNTS: readonly string[] = ['console:root', 'console:lockstep'];
 
 /**
  * Returns a person's canonical principal: the first of their linked accounts in the configuration. A person with linked

@@ -54,8 +54,8 @@ export const TEAM_ERRORS = {
     next: 'Use a Slack member ID (U…), a Discord user ID or console:LOGIN.',
   }),
   group: (group: string): Hint => ({
-    text: `${group} is a group, so it cannot be the account of a person.`,
-    next: 'Give the group on its own, without a name.',
+    text: `${group} stands for several people, so it cannot be the account of one.`,
+    next: 'Leave it out, or give it on its own, without a name.',
   }),
   name: (typed: string): Hint => ({
     text: `${quoteForError(typed)} does not start with a name of up to 64 letters and digits.`,

@@ -32,12 +32,12 @@ export const MANUAL = {
       '--name': 'The name of the cluster in Lockstep. Default: lxd.',
       '--channel': 'The Slack or Discord channel for alerts. Repeat it to set one on each platform.',
       '--person':
-        'Make this person an operator and an approver, as in ada=U01ADA,console:ada. It also takes a name from "people", or a group. Repeat it for each person.',
+        'Make this person an operator and an approver, as in ada=U01ADA,console:ada. It also takes a name from "people", or a group. Accounts of a known person are added without a role. Repeat it for each person.',
       '--access':
-        'The access mode. restricted keeps the groups of the members, and otherwise allows repairs. Default: read-only.',
+        'The access mode. restricted keeps the groups of the key, and otherwise allows repairs. Default: read-only.',
       '--allow':
         'What Lockstep may do: watch, repair, maintain, all, or step groups separated by commas. maintain and all equal root access.',
-      '--add-groups': 'Allow these step groups in addition to those that each member allows.',
+      '--add-groups': 'Allow these step groups in addition to those that the key has on each member.',
       '--user': "Lockstep's account on the members. Default: lockstep-member.",
       '--from': 'The addresses or networks from which the key may log in, separated by commas.',
       '--yes': 'Ask no questions. This does not trust unknown host keys.',
@@ -188,7 +188,7 @@ export const MANUAL = {
     options: {
       '--access': "The access mode. Default: the cluster's ssh.access.",
       '--allow':
-        'What Lockstep may do: watch, repair, maintain, all, or step groups separated by commas. A member keeps its current groups unless --allow or --access is given.',
+        'What Lockstep may do: watch, repair, maintain, all, or step groups separated by commas. A restricted key keeps its groups unless --allow or --access is given.',
       '--user': "Lockstep's account on the member. Default: the cluster's ssh.user.",
       '--from': 'The addresses or networks from which the key may log in, separated by commas, or "any".',
       '--public-key': 'Authorize exactly the keys in this file and revoke all others. Default: add the configured key.',

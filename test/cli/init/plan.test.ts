@@ -92,9 +92,31 @@ test('leaves shell access only when all members are set up, and keeps the user o
 
 test.each([
   ["another person's account", FIRST, 'cleo U01ADA', 'already assigned to "ada"'],
+  ['another spelling of a name', FIRST, 'Ada console:lovelace', 'differ only in case'],
+  ['a name with other punctuation', FIRST, 'ben.okoro console:ben', 'differ only in case'],
   ['a comment that is not UTF-8', `# Z\ufffdrich\n${FIRST}`, 'cleo U01CLEO', 'UTF-8'],
 ])('refuses %s', (_name, yaml, person, cause) => {
   expect(plan(yaml, ['--name', 'prod', '--person', person]).error.text).toContain(cause);
+});
+
+describe('adding an account', () => {
+  const withRoles = (text: string) => FIRST.replace(/ {4}roles:\n(?: {6}.*\n)+/, `    roles: ${text}\n`);
+  const addPerson = (yaml: string, person: string) =>
+    loadClusters(plan(yaml, ['--name', 'prod', '--person', person]).value.text)[0];
+
+  test.each([
+    ['an operator', '{operators: [ada]}', 'ada 4242424242', ['slack:U01ADA', 'console:ada', 'discord:4242424242']],
+    ['a person without a role', '{operators: [console:dan]}', 'ada 4242424242', ['console:dan']],
+    ['an operator who has no name yet', '{operators: [slack:U01DAN]}', 'dan U01DAN console:dan', ['slack:U01DAN']],
+  ])('gives %s no role', (_name, roles, person, operators) => {
+    const cluster = addPerson(withRoles(roles), person);
+    expect(cluster.roles).toEqual({ operators, approvers: [] });
+    expect(cluster.people).not.toEqual(loadClusters(FIRST)[0].people);
+  });
+
+  test('differs from naming the person, which gives both roles', () => {
+    expect(addPerson(withRoles('{operators: [ada]}'), 'ada').roles.approvers).toEqual(['slack:U01ADA', 'console:ada']);
+  });
 });
 
 describe('the questions', () => {
@@ -139,6 +161,9 @@ describe('the questions', () => {
   test.each([
     ['UTE U01UTE', { name: 'UTE', accounts: ['slack:U01UTE'] }],
     ['slack:group:S01ONCALL', { name: 'slack:group:S01ONCALL', accounts: [] }],
+    ['console:root', { name: 'console:root', accounts: [] }],
+    ['ada console:root', undefined],
+    ['ada U01ADA console:lockstep', undefined],
     ['ada U01ADA ada', undefined],
     ['ada U01ADA *', undefined],
     ['ada slack:group:S01ONCALL', undefined],
