@@ -6,8 +6,18 @@ import { requireConfig } from './support.ts';
 
 const read = (path: string): string => readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8');
 
-test('the example clusters.yaml is valid and uses every section', () => {
-  const config = requireConfig({ yaml: read('deploy/clusters.example.yaml') });
+const EXAMPLE = read('deploy/clusters.example.yaml');
+
+test('the example clusters.yaml gives nobody a role, and has no channel, jump host or window', () => {
+  const [cluster] = requireConfig({ yaml: EXAMPLE }).clusters;
+  expect(cluster).toMatchObject({ channels: { slack: null, discord: null }, ssh: { jump: null }, changeWindow: null });
+  expect(cluster.roles).toEqual({ operators: [], approvers: [] });
+  expect([...(cluster.people ?? []), ...(cluster.notify ?? [])]).toEqual([]);
+});
+
+test('the placeholders of the example are valid once they are uncommented', () => {
+  const placeholder = /^( *)# (?= |(?:people|description|jump|channels|notify|roles|changeWindow):)/gm;
+  const config = requireConfig({ yaml: EXAMPLE.replaceAll(placeholder, '$1') });
   expect(config.clusters).toEqual([
     {
       name: 'prod',

@@ -40,11 +40,12 @@ test.each<[string, string, readonly YamlEdit[], string]>([
 
 test('the diff of the example file has only the changed lines, with their comments', () => {
   const example = readFileSync(new URL('../../deploy/clusters.example.yaml', import.meta.url), 'utf8');
-  const edits = [set('clusters.prod.ssh.access', 'read-only'), set('people.bob', ['console:bob'])];
+  const edits = [set('clusters.prod.ssh.access', 'read-only'), set('clusters.prod.backups.keep', 9n)];
   expect(editYaml(example, edits)?.diff).toEqual([
-    '+   bob: [console:bob]',
     expect.stringMatching(/^- {7}access: restricted {16}# read-only/),
     expect.stringMatching(/^\+ {7}access: read-only {16}# read-only/),
+    expect.stringMatching(/^- {7}keep: 5 +# always/),
+    expect.stringMatching(/^\+ {7}keep: 9 +# always/),
   ]);
   expect(editYaml(example, [set('clusters.prod.ssh.access', 'restricted')])).toEqual({ text: example, diff: [] });
 });
