@@ -24,12 +24,13 @@ groups:
           runbook: docs/operation.md#alerts
 
       - alert: LockstepCriticalFinding
+        # Every alert of a major or critical incident has the severity "critical", such as that of a dead host.
         # The kind of finding can change during one outage, so it is not a label of the alert.
         expr: sum by (instance, cluster) (lockstep_alerts{severity="critical"}) > 0
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.cluster }} has a critical finding"
+          summary: "{{ $labels.cluster }} has a critical problem"
           description: "For the finding and the next step, run `lockstep status {{ $labels.cluster }}` on the Lockstep host."
           runbook: docs/operation.md#alerts
 

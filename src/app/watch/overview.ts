@@ -15,6 +15,7 @@ import { parseUpdateState } from './update-checker.ts';
 import { buildCommandActions } from '../button-tokens/command-button.ts';
 import { META_KEYS } from '../../ports/meta-keys.ts';
 import { applyAcceptances } from '../../advice/triage.ts';
+import { assessReportedHealth } from '../../domain/watch/severity.ts';
 import { listUpdateFindings } from '../../domain/watch/update-findings.ts';
 import { findActiveRun } from '../status/active-run.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
@@ -125,10 +126,14 @@ async function summarize(ctx: CommandContext, cluster: ClusterConfig): Promise<C
   const updateChecks = parseUpdateState(await store.getMeta(META_KEYS.updateChecks(cluster.name)));
   const setting = await findWatchSetting(store, cluster.name);
   const alerts = isMuted(setting, clock.nowMs()) ? 'muted' : 'on';
+  const diagnosis = applyAcceptances(probed.observation, probed.diagnosis, releases);
+  const incident = await store.findOpenIncident(cluster.name);
+  const run = await store.findActiveRun(cluster.name);
   return {
-    diagnosis: applyAcceptances(probed.observation, probed.diagnosis, releases),
+    diagnosis,
+    health: assessReportedHealth(probed.observation, diagnosis, { run, incident }),
     impact: assessImpact(probed.observation, probed.diagnosis),
-    incident: await store.findOpenIncident(cluster.name),
+    incident,
     run: await findActiveRun(ctx, cluster),
     updates: listUpdateFindings({ ...probed, updateChecks, releases }).map(({ finding }) => finding),
     hosts: probed.observation.hostUpdates === undefined ? [] : listHostUpdates(probed.observation),

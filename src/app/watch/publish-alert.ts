@@ -2,12 +2,11 @@
 import { formatFindingName } from '../../advice/finding-advice.ts';
 import type { ClusterName } from '../../domain/common/ids.ts';
 import { CHATS } from '../../domain/common/person.ts';
-import { listDownHosts } from '../../domain/diagnosis/health.ts';
 import { takeProblems } from '../../domain/incident/incident-record.ts';
 import { type Incident, type IncidentSeverity, isMoreSevere } from '../../domain/incident/incident.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
-import type { ProblemRecord } from '../../domain/problems/record.ts';
 import { isExplainedAlert } from '../../domain/problems/symptoms.ts';
+import { getIncidentSeverity } from '../../domain/watch/severity.ts';
 import type { SharedOutage } from '../../domain/watch/shared-outage.ts';
 import { formatIncidentChange, formatRelapse, type Relapse } from '../../messages/incidents/alerts.ts';
 import { truncateTitle } from '../../text/grammar.ts';
@@ -40,7 +39,7 @@ export async function publishAlert(deps: WatchDeps, cluster: ClusterConfig, noti
   const headline = outage ?? title;
   const details: IncidentDetails = {
     title,
-    severity: getIncidentSeverity(notification, stored.record),
+    severity: getIncidentSeverity(notification, stored.record.instances),
     origin: 'watch',
     because: { findings: alerts.map(({ kind }) => kind), since: badSince, headline },
     isUnrelated: await isUnrelatedToLastIncident(deps.store, cluster.name, notification.problems),
@@ -143,13 +142,4 @@ export async function escalateIncident(
   const moment = { at: deps.clock.nowMs(), by: ACTOR };
   const changed = await deps.store.changeIncident({ incident: incident.id, change, attribution: moment });
   return changed.incident;
-}
-
-function getIncidentSeverity({ alerts, anyServes }: Trouble, { instances }: ProblemRecord): IncidentSeverity {
-  if (!anyServes) return 'critical';
-  const isHostDown = listDownHosts({ findings: alerts.map(({ finding }) => finding) }).length > 0;
-  const out = new Set<string>(alerts.flatMap(({ members }) => members));
-  const isInstanceDown = instances.some(({ member, condition }) => condition === 'down' && out.has(member));
-  const isCritical = alerts.some(({ severity }) => severity === 'critical');
-  return isHostDown || isInstanceDown || isCritical || out.size > 1 ? 'major' : 'minor';
 }

@@ -26,6 +26,7 @@ import type { WatchDeps } from './watch-deps.ts';
 import { getWatchPeriod, isMuted, type WatchSetting } from './watch-settings.ts';
 import { isLinkTestDue } from '../../domain/watch/schedule.ts';
 import { getRunScope } from '../../domain/watch/run-scope.ts';
+import { isMajorOutage } from '../../domain/watch/severity.ts';
 import { recordProbe, applyProbe, type Recorded } from '../problems/record-probe.ts';
 import { loadRecord } from '../problems/stored-record.ts';
 import { toProblemKey } from '../../domain/observation/known-problems.ts';
@@ -117,8 +118,10 @@ async function runPass(
   const assessment = { ...assessed, warnings: [...assessed.warnings, ...updateWarnings] };
   const told = applyRestart(before.state, setting.onSince ?? null);
   const decide = (from: WatchState, { record, incident }: Recorded): WatchDecision => {
-    const alerts =
+    const samples =
       conditions.isMuted || isInGracePeriod(from, assessment) ? [] : listAlertSamples(from, record, assessment);
+    const isMajor = isMajorOutage(assessment, record.instances, incident);
+    const alerts = isMajor ? samples.map(({ kind }) => ({ kind, severity: 'critical' as const })) : samples;
     const isSilenced = conditions.isMuted || (scope !== null && alerts.length === 0);
     deps.metrics?.recordAlerts({ cluster: cluster.name, alerts, isSilenced });
     const holdsIncident = scope !== null || runs.some((one) => one.incident === incident?.id);

@@ -3,7 +3,7 @@ import { heading, message, mono, note, strong, text } from '../build.ts';
 import { STATUS_CARD } from '../../messages/cards/status.ts';
 import { OVERVIEW_CARD } from '../../messages/cards/overview.ts';
 import { listTruncated } from '../../text/grammar.ts';
-import { assessHealth, listStaleEntries, type Health } from '../../domain/diagnosis/health.ts';
+import { listStaleEntries, type Health } from '../../domain/diagnosis/health.ts';
 import { getPackaging } from '../../domain/observation/packaging.ts';
 import { isOutOfService } from '../../domain/cluster/liveness.ts';
 import { parseReleaseVersion } from '../../domain/observation/release.ts';
@@ -25,6 +25,7 @@ import { listUpdatesRemarks } from '../../messages/cards/host-updates.ts';
 
 export interface ClusterSummary {
   readonly diagnosis: Triage;
+  readonly health: Health;
   readonly impact: InstanceImpact;
   readonly incident: Incident | null;
   readonly run: ActiveRun | null;
@@ -57,9 +58,8 @@ const MAX_ROWS = 15;
 
 export function toOverviewRow(
   cluster: string,
-  { diagnosis, impact, incident, run, updates, hosts, alerts }: ClusterSummary,
+  { diagnosis, health, impact, incident, run, updates, hosts, alerts }: ClusterSummary,
 ): OverviewRow {
-  const health = assessHealth(diagnosis);
   const hostUpdates = listUpdatesRemarks(hosts);
   const work = [...updates, ...diagnosis.findings].flatMap(({ kind, says, members }) => {
     if (kind === 'newer-in-channel') return says.wasRolledBack === true ? [] : OVERVIEW_CARD.update(says.release);

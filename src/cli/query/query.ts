@@ -14,6 +14,7 @@ import type { Problem } from '../../domain/common/problem.ts';
 import { ok, type Result } from '../../domain/common/result.ts';
 import { assessHealth, type Health } from '../../domain/diagnosis/health.ts';
 import type { ClusterObservation } from '../../domain/observation/observation.ts';
+import { assessReportedHealth } from '../../domain/watch/severity.ts';
 import { diagnose, applyAcceptances } from '../../advice/triage.ts';
 import type { Address, ChatPort, DeliveryResult, RenderedMessage } from '../../ports/chat.ts';
 
@@ -130,9 +131,9 @@ async function collectAnswer(shared: AppDeps, query: Query, values: Readonly<Rec
   if (last === undefined) return { cards, health: null };
   const found = diagnose(last, deps.releases);
   // `check` is about a change, for which an accepted warning counts like any other.
-  return {
-    cards,
-    observation: last,
-    health: assessHealth(query.command.name === 'check' ? found : applyAcceptances(last, found, deps.releases)),
-  };
+  if (query.command.name === 'check') return { cards, observation: last, health: assessHealth(found) };
+  const run = await deps.store.findActiveRun(last.cluster);
+  const incident = await deps.store.findOpenIncident(last.cluster);
+  const health = assessReportedHealth(last, applyAcceptances(last, found, deps.releases), { run, incident });
+  return { cards, observation: last, health };
 }

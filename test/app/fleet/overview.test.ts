@@ -24,7 +24,7 @@ test('ranks a member that is down above other warnings, and counts its instances
   team.sites.edge.cutPower(['m3']);
   await team.watch(1);
   expect(await team.type('Dan', 'status')).toMatchObject([
-    saying(/edge degraded.*2 instances may be down.*prod warning/s, { tone: 'danger' }),
+    saying(/edge critical.*2 instances may be down.*prod warning/s, { tone: 'danger' }),
   ]);
 });
 

@@ -2,12 +2,47 @@
 import { expect, test } from 'vitest';
 import { assessHealth } from '../../../src/domain/diagnosis/health.ts';
 import { DAY_MS } from '../../../src/domain/time/units.ts';
+import { assessReportedHealth } from '../../../src/domain/watch/severity.ts';
 import { applyAcceptances, diagnose } from '../../../src/advice/triage.ts';
 import { META_KEYS } from '../../../src/ports/meta-keys.ts';
 import { injectFault } from '../../tools/explorer/hosts.ts';
-import { play, startSimulated } from './simulated.ts';
+import { FAULTS, play, startSimulated } from './simulated.ts';
 
 const readStatus = async ({ monitor }, options = '') => monitor.type(`status prod ${options}`);
+
+/** Returns the health of `status` on a host without the service's record, and with it. */
+async function readHealth({ monitor }) {
+  const { prober, clusters, releases, store } = monitor.deps;
+  const observation = await prober.probe(clusters[0]);
+  const incident = await store.findOpenIncident('prod');
+  return [
+    [{ ...observation, known: undefined }, null],
+    [observation, incident],
+  ].map(([one, open]) => assessReportedHealth(one, diagnose(one, releases), { run: null, incident: open }));
+}
+
+test.each(Object.keys(FAULTS))(
+  'status and the metrics are critical exactly if the incident is major: %s',
+  async (fault) => {
+    const world = await startSimulated();
+    await play(world, 'start', fault);
+    const isMajor = (await world.monitor.listIncidents()).some(({ severity }) => severity !== 'minor');
+    expect(world.monitor.metrics.alerts.alerts.some(({ severity }) => severity === 'critical')).toBe(isMajor);
+    const [, health] = await readHealth(world);
+    if (fault === "Lockstep's link is cut") expect(health).toBe('unknown');
+    else expect(health === 'critical').toBe(isMajor);
+  },
+);
+
+test.each([
+  ['m3 loses power', 'critical'],
+  ['m3 crashes', 'warning'],
+  ['a disk is low', 'warning'],
+])('with or without the service, the health after "%s" is %s', async (fault, health) => {
+  const world = await startSimulated();
+  await play(world, 'start', fault);
+  expect(await readHealth(world)).toEqual([health, health]);
+});
 
 test('a critical problem that is out of sight keeps the health unknown, also behind an accepted warning', async () => {
   const world = await startSimulated();

@@ -8,6 +8,7 @@ import { diagnose } from '../../../src/advice/triage.ts';
 import { MAX_CARD_LINES } from '../../../src/chat/budget.ts';
 import { toOverviewRow } from '../../../src/chat/views/overview.ts';
 import { NO_IMPACT } from '../../../src/domain/cluster/impact.ts';
+import { assessHealth } from '../../../src/domain/diagnosis/health.ts';
 import { listHostUpdates } from '../../../src/domain/diagnosis/host-updates.ts';
 import { createCachedStorage } from '../../../src/cli/query/host-updates-cache.ts';
 import { DAY_MS, HOUR_MS } from '../../../src/domain/time/units.ts';
@@ -228,6 +229,7 @@ test.each([
   const observation = await world.deps.prober.probe(CLUSTER);
   const row = toOverviewRow('prod', {
     diagnosis: diagnose(observation, world.deps.releases),
+    health: assessHealth(diagnose(observation, world.deps.releases)),
     hosts: listHostUpdates(observation),
     impact: NO_IMPACT,
     incident: null,

@@ -157,7 +157,7 @@ tests:
         exp_alerts:
           - exp_labels: {instance: a, cluster: prod, severity: critical}
             exp_annotations:
-              summary: prod has a critical finding
+              summary: prod has a critical problem
               description: "For the finding and the next step, run `lockstep status prod` on the Lockstep host."
               runbook: docs/operation.md#alerts
 
