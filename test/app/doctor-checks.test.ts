@@ -123,7 +123,7 @@ describe('the access checks', () => {
     ['an unreported program', 'restricted', null, 'program', 'fail', 'lockstep update-program'],
     ['a key that is not forced', 'read-only', { isForced: false }, 'forced-command', 'fail', SETUP_ON_M2],
     ['a key that is not forced', 'restricted', { isForced: false }, 'forced-command', 'fail', SETUP_ON_M2],
-    ['an allowed group', 'read-only', { groups: ['snap'] }, 'access', 'warn', 'Remove "allow snap"'],
+    ['an allowed group', 'read-only', { groups: ['snap'] }, 'access', 'warn', '--allow watch'],
     [
       'no allowed group',
       'restricted',

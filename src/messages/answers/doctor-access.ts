@@ -132,7 +132,8 @@ export function formatAccess({ ssh }: ClusterConfig, groups: readonly StepGroup[
 export function describeUnexpectedGroups({ cluster, member }: CheckedMember, groups: readonly StepGroup[]): CheckText {
   return {
     detail: `${cluster.name} is configured as read-only, but ${member.name} allows ${listAll(groups)}, so Lockstep's key can make changes there.`,
-    next: `Remove ${listAll(groups.map((group) => `"allow ${group}"`))} from ${POLICY_PATH} on ${member.name}, or set ssh.access: restricted.`,
+    next: 'Set ssh.access: restricted, or make the key read-only:',
+    command: `lockstep init --name ${cluster.name} --allow watch`,
   };
 }
 
