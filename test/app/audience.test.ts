@@ -96,15 +96,21 @@ describe('without viewers', () => {
 });
 
 describe('with viewers', () => {
-  test('"*" lets everyone read anywhere, but privately outside the channel', async () => {
-    expect(listReaders(await world.send(world.eve, OTHER_CHANNEL, EXPORT, [withViewers(['*'])]), NOTE)).toEqual([
-      'EVE',
-    ]);
+  test('"*" lets everyone read in the channel, and nobody outside it', async () => {
+    const clusters = [withViewers(['*'])];
+    expect(listReaders(await world.send(world.eve, VAULT_CHANNEL, EXPORT, clusters), NOTE)).toEqual(['C-vault']);
+    expect(listReaders(await world.send(world.eve, OTHER_CHANNEL, EXPORT, clusters), NOTE)).toEqual([]);
   });
 
-  test('"*" lets a cluster without a channel post where it is asked', async () => {
+  test('"*" makes no channel the own one of a cluster that has none', async () => {
     const clusters = [{ ...withViewers(['*']), channels: NO_CHANNELS }];
-    expect(listReaders(await world.send(world.eve, OTHER_CHANNEL, EXPORT, clusters), NOTE)).toEqual(['C-other']);
+    expect(listReaders(await world.send(world.eve, OTHER_CHANNEL, EXPORT, clusters), NOTE)).toEqual([]);
+    expect(listReaders(await world.send(world.ada, OTHER_CHANNEL, EXPORT, clusters), NOTE)).toEqual(['ADA']);
+  });
+
+  test('a user who is listed beside "*" reads anywhere, but privately outside the channel', async () => {
+    const clusters = [withViewers(['*', 'slack:EVE'])];
+    expect(listReaders(await world.send(world.eve, OTHER_CHANNEL, EXPORT, clusters), NOTE)).toEqual(['EVE']);
   });
 
   test("a list also applies in the cluster's channel", async () => {

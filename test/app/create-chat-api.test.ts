@@ -33,9 +33,9 @@ test('suggests the clusters, runs and incidents that the user may view, best mat
   expect(await values('runs', 'run', '')).toEqual([run?.id]);
   expect(await values('incident', 'incident', 'prod')).toEqual([incident?.id]);
   expect(await values('timeline', 'about', '')).toEqual(['prod', incident?.id, run?.id]);
-  expect(
-    await chatApi.suggest({ person: aPerson('slack:UNOBODY'), command: 'runs', param: 'run', typed: '' }),
-  ).toHaveLength(aCluster().roles.viewers?.includes('*') ? 1 : 0);
+  expect(await chatApi.suggest({ person: aPerson('slack:UNOBODY'), command: 'runs', param: 'run', typed: '' })).toEqual(
+    [],
+  );
 });
 
 test('suggests enum values and commands by prefix, then by substring, then by similar spelling', async () => {

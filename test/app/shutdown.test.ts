@@ -21,9 +21,10 @@ const hang = (): Promise<never> => new Promise(() => undefined);
 function setUp() {
   const roles = { viewers: ['*'], operators: ['*'], approvers: ['slack:U1'] };
   const people = [['console:alice', 'slack:U2']];
+  const channels = { slack: 'C1', discord: null };
   const clusters = [
-    { ...aCluster({ roles }), people },
-    { ...aCluster({ roles }), name: requireClusterName('edge') },
+    { ...aCluster({ roles }), channels, people },
+    { ...aCluster({ roles }), channels, name: requireClusterName('edge') },
   ];
   const world = createWorld({ observation: downgradedAll(), clusters });
   onTestFinished(() => world.close());

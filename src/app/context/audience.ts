@@ -7,14 +7,9 @@ import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import type { Address } from '../../ports/chat.ts';
 import type { CommandContext } from './command-context.ts';
 
-/**
- * The console belongs to every cluster, because its users can read the data directory. A cluster that everyone may view
- * needs no channel, and is then at home in any.
- */
-export function isOwnChannel({ channels, roles }: ClusterConfig, { platform, channel }: Address): boolean {
-  if (platform === 'console') return true;
-  const own = channels[platform];
-  return own === null ? roles.viewers?.includes('*') === true : own === channel;
+/** The console belongs to every cluster, because its users can read the data directory. */
+export function isOwnChannel({ channels }: ClusterConfig, { platform, channel }: Address): boolean {
+  return platform === 'console' || channels[platform] === channel;
 }
 
 /** Returns the context in which to reply about these clusters. It posts privately unless the channel is theirs. */

@@ -8,11 +8,9 @@ import type { Refusal } from '../../domain/remediation/refusal.ts';
 import { formatClusterNotConfigured } from '../../messages/answers/decisions.ts';
 import { formatAskForRoleHint } from '../../messages/answers/inbound.ts';
 import type { RenderedMessage } from '../../ports/chat.ts';
-import { isOwnChannel } from '../context/audience.ts';
 import { findCluster } from '../context/cluster-lookup.ts';
 import type { CommandContext } from '../context/command-context.ts';
 import { NO_IMPLIED_CLUSTER } from '../context/place.ts';
-import { isReadOnlyCommand } from '../parser/command-definition.ts';
 import type { ParsedLine } from '../parser/parse.ts';
 import { saveThreadSubject, type ThreadSubject } from '../routing/resolve-place.ts';
 import { findNamedSubject, listTargetNames } from './command-targets.ts';
@@ -50,11 +48,7 @@ export async function bindThreads(
   const named = name === undefined ? null : await findNamedSubject(deps, name);
   if (address.thread === null) return withBoundReplies(ctx, named);
   if (named === null || place === NO_IMPLIED_CLUSTER) return ctx;
-  // A cluster that everyone may view gets its cards in the thread of the request if it has no channel.
-  const cluster = findCluster(deps, named.cluster);
-  const followsRequest = cluster?.channels[address.platform] === null && isOwnChannel(cluster, address);
-  const receivesCards = followsRequest && !isReadOnlyCommand(line.command, line.values);
-  if (startsThread === true || receivesCards) await saveThreadSubject(deps, address, address.thread, named);
+  if (startsThread === true) await saveThreadSubject(deps, address, address.thread, named);
   return ctx;
 }
 

@@ -6,7 +6,6 @@
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import { CHATS, type Platform } from '../../domain/common/person.ts';
 import type { Address } from '../../ports/chat.ts';
-import { isOwnChannel } from '../context/audience.ts';
 import type { CommandContext } from '../context/command-context.ts';
 
 /** Takes the cards of a cluster that has no channel. */
@@ -14,7 +13,7 @@ export const CONSOLE_ADDRESS: Address = { platform: 'console', channel: 'console
 
 /**
  * Returns the addresses for a cluster's public card, starting with the requester's platform. If the cluster has no
- * channel on that platform, the address of the request is used only if its readers may view the cluster.
+ * channel on that platform, only a console gets the card where it asked.
  */
 export function listCardAddresses(
   { deps, address }: Pick<CommandContext, 'deps' | 'address'>,
@@ -22,7 +21,7 @@ export function listCardAddresses(
 ): readonly [Address, ...Address[]] {
   const channels = listChannelAddresses(deps.chats, cluster);
   const own = channels.find(({ platform }) => platform === address.platform);
-  const first = own ?? (isOwnChannel(cluster, address) ? address : (channels[0] ?? CONSOLE_ADDRESS));
+  const first = own ?? (address.platform === 'console' ? address : (channels[0] ?? CONSOLE_ADDRESS));
   return [first, ...channels.filter((channel) => channel !== first)];
 }
 

@@ -45,14 +45,16 @@ export type AuthorizationResult =
 
 const ALLOWED: AuthorizationResult = { allowed: true };
 
+/** Among the viewers, `"*"` means everyone in the cluster's channel or at the console, which is also the default. */
 export function mayView(person: Person, cluster: ClusterConfig): boolean {
-  const { viewers = listDefaultViewers(person, cluster), operators, approvers } = cluster.roles;
-  return isListed(cluster, person, [...viewers, ...operators, ...approvers, ...cluster.approvals.breakGlass]);
+  const { viewers = ['*'], operators, approvers } = cluster.roles;
+  const listed = isInOwnChannel(person, cluster) ? viewers : viewers.filter((principal) => principal !== '*');
+  return isListed(cluster, person, [...listed, ...operators, ...approvers, ...cluster.approvals.breakGlass]);
 }
 
 /** The users of the cluster's channel see its cards anyway, and those of the console can read the data directory. */
-function listDefaultViewers({ platform, channel }: Person, { channels }: ClusterConfig): readonly string[] {
-  return platform === 'console' || channels[platform] === channel ? ['*'] : [];
+function isInOwnChannel({ platform, channel }: Person, { channels }: ClusterConfig): boolean {
+  return platform === 'console' || channels[platform] === channel;
 }
 
 export function authorize(request: AuthorizationRequest): AuthorizationResult {

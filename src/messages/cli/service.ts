@@ -15,13 +15,6 @@ export function formatNoChatWarning(consoleCommand: string): string {
   );
 }
 
-export function formatOpenViewersWarning(clusters: readonly string[]): string {
-  return (
-    `With viewers: ["*"], everyone in your workspace or server can read the incidents, notes and log lines of ${listTruncated(clusters)}. ` +
-    "Remove that line from clusters.yaml to limit users without a role to the cluster's channel."
-  );
-}
-
 export function formatNoChannelWarning(clusters: readonly string[]): string {
   return `No channel is set for ${listTruncated(clusters)}, so no plans are posted in chat, and only users with a role get replies. Add channels in clusters.yaml.`;
 }

@@ -103,14 +103,15 @@ test('retries a failed group lookup and uses the stale membership for a limited 
 
 test('treats a user from another workspace as a guest, whom "*" does not match', async () => {
   const { people } = setUp(() => Promise.resolve({ users: [] }));
-  const cluster = aCluster({ roles: { viewers: ['*'] } });
-  const guest = await people.find({ id: 'U9', name: 'mallory', team: 'T9' });
+  const cluster = { ...aCluster({ roles: { viewers: ['*'] } }), channels: { slack: 'C1', discord: null } };
+  const findInChannel = async (user) => ({ ...(await people.find(user)), channel: 'C1' });
+  const guest = await findInChannel({ id: 'U9', name: 'mallory', team: 'T9' });
   expect(guest.isGuest).toBe(true);
   expect(mayView(guest, cluster)).toBe(false);
   expect(mayView(guest, aCluster({ roles: { viewers: ['*', 'slack:U9'] } }))).toBe(true);
   expect(mayView(guest, { ...cluster, guests: true })).toBe(true);
   for (const team of ['T1', 'E1', null]) {
-    expect(mayView(await people.find({ id: 'U2', name: 'ben', team }), cluster)).toBe(true);
+    expect(mayView(await findInChannel({ id: 'U2', name: 'ben', team }), cluster)).toBe(true);
   }
 });
 

@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest';
 import { listAccessWarnings } from '../../../src/cli/service/access-warnings.ts';
-import { requireClusterName } from '../../../src/domain/common/ids.ts';
 import type { ClusterConfig } from '../../../src/domain/observation/cluster-config.ts';
 import { aCluster } from '../../support/observation/cluster.ts';
 
@@ -12,13 +11,6 @@ const DEFAULT: ClusterConfig = {
 
 test('says nothing about a cluster with a channel and the default viewers', () => {
   expect(listAccessWarnings([DEFAULT])).toEqual([]);
-});
-
-test('names all clusters that everyone may view in one line', () => {
-  const open = ['lab', 'ci'].map((name) => ({ ...aCluster(), name: requireClusterName(name) }));
-  expect(listAccessWarnings([DEFAULT, ...open])).toEqual([
-    expect.stringMatching(/^With viewers: \["\*"\], .* of lab and ci\. Remove that line .*$/),
-  ]);
 });
 
 test('names a cluster whose plans are posted in no chat', () => {

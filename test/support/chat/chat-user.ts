@@ -19,7 +19,11 @@ export function createChatUser(deps: AppDeps): (line: string) => Promise<readonl
     edit: (_address, externalId) => Promise.resolve({ kind: 'delivered', externalId }),
   };
   const timers = { sleep: () => setImmediate('elapsed' as const) };
-  const handle = createInbound({ ...deps, timers, chats: new Map([['slack', chat]]) }, COMMANDS);
+  const clusters = deps.clusters.map((one) => ({
+    ...one,
+    channels: { ...one.channels, slack: one.channels.slack ?? 'C1' },
+  }));
+  const handle = createInbound({ ...deps, clusters, timers, chats: new Map([['slack', chat]]) }, COMMANDS);
   let deliveryCount = 0;
   return async (text) => {
     deliveryCount += 1;

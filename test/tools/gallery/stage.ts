@@ -52,7 +52,7 @@ export interface StageOptions {
   readonly access?: AccessMode;
   readonly approvals?: Partial<ApprovalPolicy>;
   readonly checks?: readonly DoctorCheck[];
-  /** The cluster's channel. By default it has none. */
+  /** The cluster's channel. By default it is the one in which people type. */
   readonly channel?: string;
   readonly helpNotes?: readonly string[];
   /** The updates that the snap store offers, and the stager that downloads them. */
@@ -230,14 +230,13 @@ function buildCluster({ platform, members, access, approvals, channel }: StageOp
       ...(members === undefined ? {} : { members }),
       ...(access === undefined ? {} : { access }),
       roles: {
-        viewers: ['*'],
         operators: [toPrincipal(ada), toPrincipal(ben)],
         approvers: [toPrincipal(ben), toPrincipal(cleo)],
       },
       approvals: { breakGlass: [toPrincipal(cleo)], ...approvals },
     }),
     description: 'Customer containers, racks A to C',
-    channels: { slack: null, discord: null, [platform]: channel ?? null },
+    channels: { slack: null, discord: null, [platform]: channel ?? 'ops' },
   };
 }
 
