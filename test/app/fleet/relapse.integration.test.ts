@@ -1,5 +1,7 @@
 /** What follows an incident does not inherit its severity or its title, and its report follows the evidence. */
 import { expect, test } from 'vitest';
+import { diagnose } from '../../../src/advice/triage.ts';
+import { assessReportedHealth } from '../../../src/domain/watch/severity.ts';
 import { injectFault, repairHost } from '../../tools/explorer/hosts.ts';
 import { startTeam } from './team.ts';
 
@@ -63,4 +65,21 @@ test('a follow-up during a partition leaves the summary and the cause to the fin
   expect(file).toContain('m3 could not be reached over the network, but did not restart');
   expect(file).toContain('Check the switch by 31 Jan');
   expect(file).not.toContain('No owner');
+});
+
+test('a host that a run reboots is not critical for status or the metrics', async () => {
+  const team = await startTeam({ name: 'prod', hasMetrics: true });
+  team.sites.prod.member('m2').faults.failsToBoot = true;
+  await team.type('Ada', 'reboot prod m2');
+  await team.type('Ben', 'approve --confirm-stop 2 --no-wait');
+  await team.watch(4);
+  const { prober, clusters, releases } = team.process.deps;
+  const probing = prober.probe(clusters[0]);
+  await team.wait(30);
+  const observation = await probing;
+  const run = await team.store.findActiveRun('prod');
+  const assess = (active) =>
+    assessReportedHealth(observation, diagnose(observation, releases), { run: active, incident: null });
+  expect([run.state, assess(run), assess(null)]).toEqual(['running', 'warning', 'critical']);
+  expect(team.metrics.alerts.alerts).toEqual([]);
 });
