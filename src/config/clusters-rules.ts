@@ -7,7 +7,7 @@ import { isIPv4, isIPv6 } from 'node:net';
 import { CLUSTER_NAME_PATTERN } from '../domain/common/ids.ts';
 import { CHATS, limitMentions, MAX_MENTIONS } from '../domain/common/person.ts';
 import { quoteForError } from '../domain/common/quoting.ts';
-import { SHARED_ACCOUNTS } from '../domain/policy/identity.ts';
+import { foldName, SHARED_ACCOUNTS } from '../domain/policy/identity.ts';
 import {
   CLUSTER_NAME,
   DEFAULT_PORT,
@@ -87,10 +87,7 @@ function checkPeople(context: ParseContext, people: Field | undefined): void {
   const owners = new Map<string, string>();
   const spellings = new Map<string, string>();
   for (const [name, entry] of people?.keys ?? []) {
-    const folded = name
-      .normalize('NFKC')
-      .toLowerCase()
-      .replaceAll(/[\s.'_-]/g, '');
+    const folded = foldName(name);
     const similar = spellings.get(folded);
     if (similar === undefined) spellings.set(folded, name);
     else reportError(context, entry, CLUSTER_CONFIG_ERRORS.similarNames(similar, name));
@@ -102,7 +99,7 @@ function checkPeople(context: ParseContext, people: Field | undefined): void {
       const owner = owners.get(principal);
       if (owner !== undefined) {
         reportError(context, entry, {
-          text: `${principal} is already assigned to ${JSON.stringify(owner)}.`,
+          text: `${principal} is listed for both ${JSON.stringify(owner)} and ${JSON.stringify(name)}.`,
           next: 'List each identity only once.',
         });
       }

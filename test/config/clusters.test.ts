@@ -276,7 +276,7 @@ describe('clusters.yaml', () => {
     const yaml = `people:\n  alice: [slack:U01ALICE, discord:role:42]\n  bob: [slack:U01ALICE]\n${goodYaml()}`;
     expect(loadErrors({ yaml })).toEqual([
       '2 people.alice[1]: "discord:role:42" does not identify a single user.',
-      '3 people.bob: slack:U01ALICE is already assigned to "alice".',
+      '3 people.bob: slack:U01ALICE is listed for both "alice" and "bob".',
     ]);
   });
 

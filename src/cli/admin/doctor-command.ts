@@ -14,6 +14,7 @@ import { doctorData, doctorDetailMessage, hasFailure, type DoctorCheck } from '.
 import { toVisibleLines } from '../../chat/visible.ts';
 import { hasChat } from '../../config/tokens.ts';
 import type { Config } from '../../config/load.ts';
+import { isMissingTokenWarning } from '../../config/tokens.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import { DOCTOR_CARD } from '../../messages/cards/answers.ts';
 import { ARGUMENT_ERRORS } from '../../messages/cli/arguments.ts';
@@ -83,7 +84,7 @@ async function collectChecks(
   const store = await openStoreIfPresent(setup.dataDir);
   const query = await createQueryDeps(setup.config, (store.ok ? store.value : null) ?? EMPTY_STORE);
   const localChecks = async (): Promise<readonly DoctorCheck[]> => [
-    ...(await runLocalChecksWithoutLock(setup)),
+    ...(await runLocalChecksWithoutLock(withoutTokenWarnings(setup))),
     ...(await checkChats({ ...setup.config, clusters }, query.deps)),
     ...(skipsAlerts ? [] : await checkAlertsFromShell(query.deps.store, { ...setup.config, clusters })),
     ...(await checkHeartbeat(query.deps.store, {
@@ -96,6 +97,13 @@ async function collectChecks(
   } finally {
     await query.close();
   }
+}
+
+/** The alert checks say which tokens a running service has. */
+function withoutTokenWarnings(setup: Setup): Setup {
+  if (findRunningStatus(setup.dataDir) === null) return setup;
+  const warnings = setup.config.warnings.filter((warning) => !isMissingTokenWarning(warning));
+  return { ...setup, config: { ...setup.config, warnings } };
 }
 
 async function checkChats(

@@ -64,7 +64,9 @@ async function askPeople(dialog: Dialog, knownNames: readonly string[]): Promise
   const members: TeamMember[] = [];
   for (;;) {
     const prompt = QUESTIONS.people.prompt(members.length + 1);
-    const member = await askUntilValid(dialog, prompt, (typed) => parseTeamMember(typed, knownNames));
+    const member = await askUntilValid(dialog, prompt, (typed) =>
+      parseTeamMember(typed, [...knownNames, ...members.map(({ name }) => name)]),
+    );
     if (member === null) break;
     members.push(member);
   }

@@ -1,8 +1,9 @@
 /** Parses the channels and the people of a cluster, as they are given in an option or typed at a prompt. Pure. */
+import { CLUSTER_CONFIG_ERRORS } from '../../config/messages/clusters.ts';
 import { isIndividual, parseDiscordChannel, parsePrincipal, parseSlackChannel } from '../../config/values.ts';
 import type { CHATS } from '../../domain/common/person.ts';
 import { err, ok, type Result } from '../../domain/common/result.ts';
-import { SHARED_ACCOUNTS } from '../../domain/policy/identity.ts';
+import { foldName, SHARED_ACCOUNTS } from '../../domain/policy/identity.ts';
 import { TEAM_ERRORS } from '../../messages/cli/init-questions.ts';
 import type { Hint } from '../../text/hint.ts';
 import type { Target } from './target.ts';
@@ -63,6 +64,8 @@ export function parseTeamMember(typed: string, knownNames: readonly string[]): R
   const words = typed.split(/[\s,=]+/).filter((word) => word !== '');
   const firstAccount = words.findIndex((word) => toPrincipal(word).includes(':'));
   const name = (firstAccount === -1 ? words : words.slice(0, firstAccount)).join(' ');
+  const similar = knownNames.find((known) => known !== name && foldName(known) === foldName(name));
+  if (similar !== undefined) return err(CLUSTER_CONFIG_ERRORS.similarNames(similar, name));
   if (firstAccount === -1)
     return knownNames.includes(name) ? ok({ name, accounts: [] }) : err(TEAM_ERRORS.noAccount(name));
   const accounts = words.slice(firstAccount).map(toPrincipal);

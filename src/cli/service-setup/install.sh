@@ -100,6 +100,11 @@ install_configuration() {
 
 # ---- Tokens and other variables
 
+# The .env of any other directory may belong to another program.
+has_own_variables() {
+  [ -n "$OWN_CONFIG" ] || [ -e "${OWN_ENV%/*}/clusters.yaml.moved-to-service" ]
+}
+
 # read_own_value NAME: sets $value and $line_number from OWN_ENV.
 read_own_value() {
   assignment=$("$NODE" --input-type=module -e 'const [, reader, file, name] = process.argv;
@@ -181,6 +186,7 @@ move_data_files() {
 
 # The service may use a file outside its directory, through a link or a setting.
 is_used_by_service() {
+  [ -n "$1" ] || return 1
   [ -n "$(find -L "$CONFIG_DIR" -samefile "$1" 2>/dev/null)" ] ||
     systemctl cat lockstep | grep -qswF -- "$1" - "$CONFIG_FILE" "$ENV_FILE"
 }
@@ -214,11 +220,12 @@ remove_key() {
 
 # A configuration with a cluster that the service never had is not its original, and may belong to a second installation.
 remove_originals() {
-  [ -n "$OWN_CONFIG" ] && ! is_used_by_service "$OWN_CONFIG" || return 0
+  has_own_variables && ! is_used_by_service "$OWN_CONFIG" || return 0
   for name in $KEY_NAMES; do
     [ -e "$CONFIG_DIR/$name" ] || return 0
   done
   is_used_by_service "$OWN_ENV" || remove_variables
+  [ -n "$OWN_CONFIG" ] || return 0
   must mv -T --backup=numbered "$OWN_CONFIG" "$OWN_CONFIG.moved-to-service"
   report_change "renamed $OWN_CONFIG to $OWN_CONFIG.moved-to-service"
   remove_keys
@@ -248,7 +255,7 @@ main() {
   check_own_bot
   install_account
   install_unit
-  [ -z "$OWN_CONFIG" ] || install_variables
+  ! has_own_variables || install_variables
   move_history
   [ -z "$OWN_CONFIG" ] || install_configuration
   must systemctl daemon-reload

@@ -1,10 +1,10 @@
 /** The `doctor` checks of the service's alerts and secrets, for a process that is not the service. */
 import type { DoctorCheck } from '../../app/context/deps.ts';
-import { findServiceOutlets, predictOutlets } from '../../app/watch/alert-outlets.ts';
+import { type AlertOutlets, findServiceOutlets, predictOutlets } from '../../app/watch/alert-outlets.ts';
 import { checkAlertReach } from '../../app/watch/alert-reach.ts';
 import type { Config } from '../../config/load.ts';
 import { CHATS } from '../../domain/common/person.ts';
-import { formatMissingSecrets } from '../../messages/cli/service-setup.ts';
+import { formatLostTokens, formatMissingSecrets } from '../../messages/cli/service-setup.ts';
 import type { Store } from '../../ports/store.ts';
 import { findRunningStatus, getFingerprint, type ReloadStatus } from './reload-status.ts';
 
@@ -16,7 +16,11 @@ export async function checkAlertsFromShell(
 ): Promise<readonly DoctorCheck[]> {
   const service = await findServiceOutlets(store);
   if (running !== null && service !== undefined) {
-    return [...checkSecrets(config, running), ...(await checkAlertReach(store, config.clusters, service))];
+    return [
+      ...checkSecrets(config, running),
+      ...checkLostTokens(config, service),
+      ...(await checkAlertReach(store, config.clusters, service)),
+    ];
   }
   const outlets = predictOutlets(service, {
     chats: CHATS.filter((chat) => config[chat] !== null),
@@ -31,6 +35,12 @@ function checkSecrets(config: Config, running: ReloadStatus): readonly DoctorChe
   if (missing.length === 0) return [];
   const { text, next } = formatMissingSecrets(missing);
   return [{ id: 'secrets', target: 'service', state: 'fail', detail: text, next }];
+}
+
+function checkLostTokens(config: Config, service: AlertOutlets): readonly DoctorCheck[] {
+  if (!service.chats.some((chat) => config[chat] === null)) return [];
+  const { text, next } = formatLostTokens();
+  return [{ id: 'secrets', target: 'service', state: 'warn', detail: text, next }];
 }
 
 /** Names the secrets of `config` that the running service lacks, or has with another value. */

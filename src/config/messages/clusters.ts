@@ -45,6 +45,6 @@ export const CLUSTER_CONFIG_ERRORS = {
   /** `variable` is the environment variable for the token of the channel's platform. */
   noToken: (channel: string, variable: string): Hint => ({
     text: `Nothing will be posted to channel ${channel} because no token is set for its platform.`,
-    next: `Set ${variable} in .env, or remove the channel.`,
+    next: `Set ${variable} in .env or, for the service, in /etc/lockstep. Or remove the channel.`,
   }),
 } as const;

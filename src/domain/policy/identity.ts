@@ -83,3 +83,11 @@ function listPossibleAccounts(cluster: ClusterConfig, principal: string): readon
   const used = PLATFORMS.filter((platform) => platform === 'console' || cluster.channels[platform] !== null);
   return used.map((platform) => `${platform}:*`);
 }
+
+/** Names that differ only in case or punctuation are taken for one person's. */
+export function foldName(name: string): string {
+  return name
+    .normalize('NFKC')
+    .toLowerCase()
+    .replaceAll(/[\s.'_-]/g, '');
+}

@@ -39,3 +39,10 @@ export function formatMissingSecrets(names: readonly string[]): Hint {
     next: 'Restart the service. If that does not help, update its unit: lockstep service-setup | sudo sh',
   };
 }
+
+export function formatLostTokens(): Hint {
+  return {
+    text: 'The running service has the tokens of a chat, but they are not configured here.',
+    next: 'If their files were removed, put them back before the service restarts.',
+  };
+}

@@ -62,7 +62,8 @@ const HEARTBEAT = { LOCKSTEP_HEARTBEAT_URL: 'http://127.0.0.1:1/ping' };
 
 test.for([
   ['the same secrets', TOKENS, TOKENS, []],
-  ['more secrets than the shell', { ...TOKENS, ...HEARTBEAT }, {}, []],
+  ['more secrets than the shell', { ...TOKENS, ...HEARTBEAT }, TOKENS, []],
+  ['tokens whose files are gone', TOKENS, {}, ['secrets']],
   ['no token', {}, TOKENS, ['secrets', 'alerts']],
   ['an older token', { ...TOKENS, SLACK_APP_TOKEN: 'xapp-0123456789-old' }, TOKENS, ['secrets']],
   ['no heartbeat URL', TOKENS, { ...TOKENS, ...HEARTBEAT }, ['secrets']],
@@ -73,7 +74,8 @@ test.for([
   await saveServiceOutlets(deps);
   const running = { pid: 1, count: 0, ok: true, lines: [], fingerprints: service.secrets.map(getFingerprint) };
   const checks = await checkAlertsFromShell(deps.store, requireConfig({ yaml, env: shellEnv }), running);
-  expect(checks.filter(({ state }) => state !== 'ok')).toMatchObject(failed.map((id) => ({ id, state: 'fail' })));
+  const state = 'SLACK_BOT_TOKEN' in shellEnv ? 'fail' : 'warn';
+  expect(checks.filter((check) => check.state !== 'ok')).toMatchObject(failed.map((id) => ({ id, state })));
 });
 
 test('the start names the defaults that now apply to a file, and what it lacks', async () => {

@@ -34,7 +34,9 @@ function plan(yaml: string | null, args: readonly string[], hosts: object = HOST
     name,
     route: { destination: { host: hostName, jumps: [] }, hostName, port: 22, proxy: null, hasKeyAlias: false },
   }));
-  const team = parseTeam(options, target.knownPeople).value;
+  const parsed = parseTeam(options, target.knownPeople);
+  if (!parsed.ok) return parsed;
+  const team = parsed.value;
   return planConfig(
     { file, target, members, team, access: target.access, client: 'node-ssh', adminSshConfig: null, jump: null },
     setUp,
@@ -91,7 +93,7 @@ test('leaves shell access only when all members are set up, and keeps the user o
 });
 
 test.each([
-  ["another person's account", FIRST, 'cleo U01ADA', 'already assigned to "ada"'],
+  ["another person's account", FIRST, 'cleo U01ADA', 'listed for both "ada" and "cleo"'],
   ['another spelling of a name', FIRST, 'Ada console:lovelace', 'differ only in case'],
   ['a name with other punctuation', FIRST, 'ben.okoro console:ben', 'differ only in case'],
   ['a comment that is not UTF-8', `# Z\ufffdrich\n${FIRST}`, 'cleo U01CLEO', 'UTF-8'],
@@ -171,4 +173,8 @@ describe('the questions', () => {
   ])('read the person %s', (typed, member) => {
     expect(parseTeamMember(typed, []).value).toEqual(member);
   });
+});
+
+test('another spelling of a known name is refused at once, so that the question can be asked again', () => {
+  expect(parseTeamMember('Ada U01ADA2', ['ada']).error?.next).toContain('under "ada"');
 });

@@ -114,6 +114,13 @@ test('no configuration, key or token stays behind', async () => {
   expect(await asAda('lockstep config validate', [], 2)).toContain('with sudo');
 });
 
+test('a token that is written into .env later is compared, and removed if the service has it', async () => {
+  await asAda('echo SLACK_BOT_TOKEN=xoxb-0123456789-other >> .env');
+  expect(await asAda(INSTALL_SERVICE)).toContain('/etc/lockstep/SLACK_BOT_TOKEN was kept, and differs');
+  await asAda(`sed -i 's/xoxb-0123456789-other/${host.slack.botToken}/' .env; ${INSTALL_SERVICE}`);
+  await asAda(`grep ${host.slack.botToken} .env`, [], 1);
+});
+
 test('doctor fails until the service has a secret that was added', async () => {
   const file = '/etc/lockstep/LOCKSTEP_HEARTBEAT_URL';
   asRoot(`echo http://127.0.0.1:1/ping | install -m 0600 /dev/stdin ${file}; systemctl reload lockstep`);
