@@ -226,8 +226,8 @@ function withStepMetrics(store: SqliteStore, metrics: Metrics): SqliteStore {
   };
 }
 
-async function findRunChangeTime(store: SqliteStore, name: ClusterName): Promise<number | null> {
-  const run = await store.findActiveRun(name);
+function findRunChangeTime(store: SqliteStore, name: ClusterName): number | null {
+  const run = store.findActiveRun(name);
   return run?.state === 'running' ? getLastStepTime(run) : null;
 }
 
@@ -330,7 +330,7 @@ function createInstallationId(ids: Ids): string {
 }
 
 async function ensureMeta(store: SqliteStore, key: string, create: () => string): Promise<string> {
-  const existing = await store.getMeta(key);
+  const existing = store.getMeta(key);
   if (existing !== null) return existing;
   const created = create();
   await store.setMeta(key, created);

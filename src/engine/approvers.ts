@@ -11,9 +11,9 @@ const MAX_APPROVERS = 10;
  * Lists everyone who approved the run or its continuation, oldest first. Each is named by a principal such as
  * `slack:U012AB3CD`, because display names are not unique. A break-glass approval has the prefix `break-glass:`.
  */
-export async function loadApprovers({ deps }: RunContext, run: Run): Promise<readonly string[]> {
+export function loadApprovers({ deps }: RunContext, run: Run): readonly string[] {
   const original = run.approvals.filter(({ decision }) => decision === 'approve');
-  const entries = await deps.store.listTimeline({ run: run.id, kind: 'approval-given' });
+  const entries = deps.store.listTimeline({ run: run.id, kind: 'approval-given' });
   const renewals = entries.flatMap(({ says }) => says?.filter((event) => event.code === 'reapproved') ?? []);
   const words = [
     ...original.map(({ by, reason }) => formatApprover(by, reason)),

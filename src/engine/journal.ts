@@ -96,7 +96,7 @@ export function createJournal(deps: RunnerDeps, run: Run): Journal {
       };
     },
     async read() {
-      const current = await store.findRun(run.id);
+      const current = store.findRun(run.id);
       if (current === null) throw new Error(`run ${run.id} is not in the database`);
       return current;
     },

@@ -29,10 +29,10 @@ export function createRetryingStore(store: Store, options: StoreRetryOptions): S
   let waiting = 0;
   let notifiedSince: number | null = null;
 
-  async function callWithRetry(operation: () => Promise<unknown>): Promise<unknown> {
+  async function awaitWithRetry(first: Promise<unknown>, operation: () => Promise<unknown>): Promise<unknown> {
     const since = clock.nowMs();
     try {
-      return await operation();
+      return await first;
     } catch (error) {
       if (!isTransientStoreError(error)) throw error;
       waiting += 1;
@@ -74,8 +74,12 @@ export function createRetryingStore(store: Store, options: StoreRetryOptions): S
     get(target, name) {
       const value: unknown = Reflect.get(target, name);
       if (typeof value !== 'function') return value;
-      return (...args: readonly unknown[]) =>
-        callWithRetry(async (): Promise<unknown> => Reflect.apply(value, target, args));
+      return (...args: readonly unknown[]) => {
+        const call = (): unknown => Reflect.apply(value, target, args);
+        const first = call();
+        // A read is synchronous, and neither a lock nor a full disk makes it fail.
+        return first instanceof Promise ? awaitWithRetry(first, async () => call()) : first;
+      };
     },
   });
 }

@@ -111,7 +111,7 @@ export function createRunner(deps: RunnerDeps): Runner {
   }
 
   async function loadRunContext(id: RunId): Promise<RunContext | Run> {
-    const run = await requireRun(deps, id);
+    const run = requireRun(deps, id);
     const cluster = deps.findCluster(run.cluster);
     if (cluster === undefined) return stopUnconfiguredRun(deps, run);
     const lease = { until: 0, lastUntil: 0, timersStartedAt: 0 };
@@ -131,7 +131,7 @@ export function createRunner(deps: RunnerDeps): Runner {
     const context = await loadRunContext(id);
     if ('state' in context) return context;
     const found = await context.journal.read();
-    const isEarly = isStartInFuture(found, deps.clock.nowMs()) || (await isWaitingForUpgrade(context, found));
+    const isEarly = isStartInFuture(found, deps.clock.nowMs()) || isWaitingForUpgrade(context, found);
     if (found.state === 'approved' && found.abortRequestedBy === null && isEarly) {
       scheduleStart(context);
       return found;
@@ -207,14 +207,14 @@ export function createRunner(deps: RunnerDeps): Runner {
     },
     async reconcile(staleStoreWarning = null) {
       if (staleStoreWarning !== null) {
-        const started = await deps.store.listRuns({ states: ['running', 'paused'] });
+        const started = deps.store.listRuns({ states: ['running', 'paused'] });
         for (const { id } of started) await revokeLease(deps.store, id);
       }
-      const found = await deps.store.listRuns({ states: ['approved', 'running'] });
+      const found = deps.store.listRuns({ states: ['approved', 'running'] });
       return Promise.all(found.map((run) => ensureWorker(run.id, () => recoverOne(run, { staleStoreWarning }))));
     },
     async reviewScheduled() {
-      const approved = await deps.store.listRuns({ states: ['approved'] });
+      const approved = deps.store.listRuns({ states: ['approved'] });
       const reviewed = await Promise.all(
         approved.filter((run) => isStartInFuture(run, deps.clock.nowMs())).map(reviewOne),
       );
@@ -227,7 +227,7 @@ export function createRunner(deps: RunnerDeps): Runner {
       return busy === undefined ? release() : busy.then(release, release);
     },
     async stopRemainingTimers() {
-      const runs = await deps.store.listRuns({ states: ['paused', 'aborted'], limit: MAX_RUNS_WITH_TIMERS });
+      const runs = deps.store.listRuns({ states: ['paused', 'aborted'], limit: MAX_RUNS_WITH_TIMERS });
       const due = runs.filter((run) => listRunningTimers(run).length > 0 && !active.has(run.id));
       await Promise.all(due.map(({ id }) => ensureWorker(id, () => stopTimersOfOne(id))));
     },
@@ -286,8 +286,8 @@ async function stopUnconfiguredRun(deps: RunnerDeps, run: Run): Promise<Run> {
   return run;
 }
 
-async function requireRun(deps: RunnerDeps, id: RunId): Promise<Run> {
-  const run = await deps.store.findRun(id);
+function requireRun(deps: RunnerDeps, id: RunId): Run {
+  const run = deps.store.findRun(id);
   if (run === null) throw new Error(`run ${id} is not in the database`);
   return run;
 }

@@ -157,7 +157,7 @@ export async function sendCleanup(
   step: Step,
   options: CallArguments,
 ): Promise<SendResult> {
-  const approvers = await loadApprovers(context, run);
+  const approvers = loadApprovers(context, run);
   const call = extendCall(buildStepCall(step), {
     mode: 'cleanup',
     ...options,

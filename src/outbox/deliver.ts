@@ -39,9 +39,9 @@ export interface OutboxDeps {
   /** Called after each attempt to deliver an event. */
   readonly onWebhookResult?: (result: DeliveryResult) => Promise<void>;
   /** The webhook gets no event for such an entry. */
-  readonly isOutdatedReminder?: (entry: TimelineEntry) => Promise<boolean>;
+  readonly isOutdatedReminder?: (entry: TimelineEntry) => boolean;
   /** Returns where to post a card that its channel has refused, or null if it has no other place. */
-  readonly findNewAddress?: (card: Card) => Promise<Address | null>;
+  readonly findNewAddress?: (card: Card) => Address | null;
   readonly present: CardPresenter;
   readonly clock: Clock;
   readonly timers: Timers;
@@ -107,7 +107,7 @@ export function createDeliverer(
   async function deliver(card: Card, pending: readonly Card[], stuck: ReadonlySet<string>): Promise<NextAttempt> {
     const chat = chats.get(card.address.platform);
     if (chat === undefined) return { inMs: Number.MAX_SAFE_INTEGER, isStuck: false };
-    const wait = Math.max(limits.getDelayMs(card), getBackoffDelay(card), await loadEditDelay(card, chat));
+    const wait = Math.max(limits.getDelayMs(card), getBackoffDelay(card), loadEditDelay(card, chat));
     if (wait > 0) return { inMs: wait, isStuck: isBlocked(card) };
     const destination = await resolveDestination(card, pending);
     if (destination.kind === 'later') return { inMs: Number.MAX_SAFE_INTEGER, isStuck: stuck.has(destination.parent) };
@@ -121,7 +121,7 @@ export function createDeliverer(
       limits.pause(card, 0);
     // After any other failure, the post may have arrived, and only a retry in the same channel can find that out.
     const isRefused = card.externalId === null && (result?.kind === 'blocked' || result?.kind === 'gone');
-    const address = isRefused ? ((await deps.findNewAddress?.(card)) ?? null) : null;
+    const address = isRefused ? (deps.findNewAddress?.(card) ?? null) : null;
     return address === null ? recordResult(card, result) : moveCard(card, address);
   }
 
@@ -155,17 +155,17 @@ export function createDeliverer(
    * Returns the remaining edit throttle in ms. Only a card that shows a running run changes often enough to be
    * throttled, and the edit that says that LXD is back is not held up.
    */
-  async function loadEditDelay(card: Card, chat: ChatPort): Promise<number> {
+  function loadEditDelay(card: Card, chat: ChatPort): number {
     const wait =
       card.externalId === null || chat.hasFreeEdits === true ? 0 : throttle.getDelayMs(card, clock.monotonicMs());
-    const run = wait > 0 ? await findShownRun(store, card.subject) : null;
+    const run = wait > 0 ? findShownRun(store, card.subject) : null;
     if (run?.state !== 'running') return 0;
     return isDaemonBack(run) && throttle.skipOnce(card) ? 0 : wait;
   }
 
   async function resolveDestination(card: Card, pending: readonly Card[]): Promise<Destination> {
     if (card.parent === null) return { kind: 'here', address: card.address };
-    const parent = await records.findCard(card.parent);
+    const parent = records.findCard(card.parent);
     if (parent === null) return { kind: 'gone' };
     if (parent.externalId !== null) {
       return { kind: 'here', address: { ...card.address, thread: await resolveThread(parent) } };
@@ -176,7 +176,7 @@ export function createDeliverer(
 
   /** Returns the thread of the outermost ancestor card. Nested cards all share that thread. */
   async function resolveThread(card: Card): Promise<string | null> {
-    const parentCard = card.parent === null ? null : await records.findCard(card.parent);
+    const parentCard = card.parent === null ? null : records.findCard(card.parent);
     if (parentCard !== null && parentCard.externalId !== null) return resolveThread(parentCard);
     return card.address.thread ?? card.externalId;
   }
@@ -267,9 +267,9 @@ export function createDeliverer(
 }
 
 /** An incident's card shows its newest run. */
-async function findShownRun(store: Store, subject: CardSubject): Promise<Run | null> {
+function findShownRun(store: Store, subject: CardSubject): Run | null {
   if (subject.kind === 'timeline-entry') return null;
-  const id = subject.kind === 'run' ? subject.run : (await store.findIncident(subject.incident))?.runs.at(-1);
+  const id = subject.kind === 'run' ? subject.run : store.findIncident(subject.incident)?.runs.at(-1);
   return id === undefined ? null : store.findRun(id);
 }
 
@@ -292,15 +292,15 @@ async function isStillRelevant(store: Store, subject: CardSubject, now: number):
 async function loadEndTime(store: Store, subject: CardSubject): Promise<number | null> {
   switch (subject.kind) {
     case 'run': {
-      const run = await store.findRun(subject.run);
+      const run = store.findRun(subject.run);
       return run !== null && isEnded(run.state) ? (run.endedAt ?? run.createdAt) : null;
     }
     case 'incident': {
-      const incident = await store.findIncident(subject.incident);
+      const incident = store.findIncident(subject.incident);
       return incident?.state === 'resolved' ? (incident.resolved?.at ?? incident.opened.at) : null;
     }
     case 'timeline-entry': {
-      const entry = await store.findTimelineEntry(subject.sequence);
+      const entry = store.findTimelineEntry(subject.sequence);
       if (entry === null) return null;
       if (entry.incident !== null) return loadEndTime(store, { kind: 'incident', incident: entry.incident });
       return entry.run === null ? entry.recordedAt : loadEndTime(store, { kind: 'run', run: entry.run });

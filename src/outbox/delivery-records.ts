@@ -62,11 +62,11 @@ export function createDeliveryRecords(store: Store, log: Log): DeliveryRecords {
       const { delivery, failureCount = 0 } = unsaved.get(failure.card) ?? {};
       return record(failure.card, { delivery, failure, failureCount: failureCount + 1 });
     },
-    async findCard(id) {
-      const card = await store.findCard(id);
+    findCard(id) {
+      const card = store.findCard(id);
       return card === null ? null : withUnsaved(card);
     },
-    listPending: async () => (await store.dueCards(Number.MAX_SAFE_INTEGER)).map(withUnsaved).filter(isPending),
+    listPending: async () => store.dueCards(Number.MAX_SAFE_INTEGER).map(withUnsaved).filter(isPending),
     async flush() {
       for (const [card, results] of unsaved) if (!(await save(card, results))) return false;
       return true;

@@ -67,14 +67,9 @@ function findOutcome({ says = [] }: TimelineEntry, run: Run | null): RunState | 
 const SEVERITY_KINDS = ['incident-opened', 'incident-reopened', 'incident-worsened', 'incident-deescalated'] as const;
 
 /** Returns the severity that the entry's incident had at the time. */
-async function findSeverity(
-  store: Store,
-  { incident, sequence }: TimelineEntry,
-): Promise<IncidentSeverity | undefined> {
+function findSeverity(store: Store, { incident, sequence }: TimelineEntry): IncidentSeverity | undefined {
   if (incident === null) return undefined;
-  const changes = await Promise.all(
-    SEVERITY_KINDS.map((kind) => store.listTimeline({ incident, kind, until: sequence })),
-  );
+  const changes = SEVERITY_KINDS.map((kind) => store.listTimeline({ incident, kind, until: sequence }));
   const payloads = changes
     .flat()
     .toSorted((a, b) => a.sequence - b.sequence)
@@ -90,9 +85,9 @@ const ALERT_EVENTS: readonly WebhookEventName[] = ['incident.opened', 'incident.
 const IMPACT_SEARCH_LIMIT = 1_000;
 
 /** Returns the instances that were affected at the time of the entry. */
-async function findImpactAt(store: Store, { cluster, sequence }: TimelineEntry): Promise<InstanceImpact | undefined> {
+function findImpactAt(store: Store, { cluster, sequence }: TimelineEntry): InstanceImpact | undefined {
   if (cluster === null) return undefined;
-  const notes = await store.listTimeline({ cluster, kind: 'note', until: sequence, limit: IMPACT_SEARCH_LIMIT });
+  const notes = store.listTimeline({ cluster, kind: 'note', until: sequence, limit: IMPACT_SEARCH_LIMIT });
   return notes.map(findImpact).findLast((impact) => impact !== undefined);
 }
 
@@ -112,8 +107,8 @@ export function createWebhookDeliverer(
 
   /** A new webhook gets no past events. */
   async function loadCursor(): Promise<void> {
-    const stored = await store.getMeta(META_KEYS.webhookCursor);
-    if (stored === null) await saveCursor((await store.timelineHead())?.sequence ?? 0);
+    const stored = store.getMeta(META_KEYS.webhookCursor);
+    if (stored === null) await saveCursor(store.timelineHead()?.sequence ?? 0);
     else progress.cursor = Number(stored) || 0;
   }
 
@@ -123,20 +118,20 @@ export function createWebhookDeliverer(
   }
 
   /** Returns null if the event is outdated. */
-  async function toEvent(entry: TimelineEntry, event: WebhookEventName): Promise<WebhookEvent | null> {
-    if ((await deps.isOutdatedReminder?.(entry)) === true) return null;
+  function toEvent(entry: TimelineEntry, event: WebhookEventName): WebhookEvent | null {
+    if (deps.isOutdatedReminder?.(entry) === true) return null;
     const { hash, cluster, recordedAt: at } = entry;
-    const incident = entry.incident === null ? null : await store.findIncident(entry.incident);
-    const run = entry.run === null ? null : await store.findRun(entry.run);
+    const incident = entry.incident === null ? null : store.findIncident(entry.incident);
+    const run = entry.run === null ? null : store.findRun(entry.run);
     if (clock.nowMs() - at > MAX_EVENT_AGE_MS && !isStillNeeded(event, incident, run)) return null;
-    const impact = ALERT_EVENTS.includes(event) ? await findImpactAt(store, entry) : undefined;
+    const impact = ALERT_EVENTS.includes(event) ? findImpactAt(store, entry) : undefined;
     return {
       id: hash.slice(0, 32),
       event,
       at,
       cluster,
       incident: entry.incident,
-      severity: (await findSeverity(store, entry)) ?? incident?.severity ?? null,
+      severity: findSeverity(store, entry) ?? incident?.severity ?? null,
       run: entry.run,
       outcome: event === 'run.ended' ? findOutcome(entry, run) : null,
       finding: entry.finding ?? null,
@@ -149,15 +144,15 @@ export function createWebhookDeliverer(
     if (progress.cursor < 0) await loadCursor();
     const waitMs = progress.retryAt - clock.monotonicMs();
     if (progress.attempts > 0 && waitMs > 0) return { inMs: waitMs, isStuck: true };
-    const head = (await store.timelineHead())?.sequence ?? 0;
+    const head = store.timelineHead()?.sequence ?? 0;
     const until = Math.min(head, progress.cursor + ENTRIES_PER_ROUND);
-    const entries = await store.listTimeline({ after: progress.cursor, until });
+    const entries = store.listTimeline({ after: progress.cursor, until });
     for (const entry of entries) {
       if (stopping.aborted) return null;
       const name = findEventName(entry);
       if (name === null) continue;
       if (isExtraEvent(name) && !webhook.extraEvents.includes(name)) continue;
-      const event = await toEvent(entry, name);
+      const event = toEvent(entry, name);
       if (event === null) {
         log.warn('webhook event is outdated, dropping it', { entry: entry.sequence, event: name });
         await saveCursor(entry.sequence);

@@ -218,13 +218,10 @@ export interface IncidentQuery {
   readonly limit?: number;
 }
 
-export interface Store {
+export interface StoreReader {
   /** Set if the store rejects writes. Probe results are then reported without being recorded. */
   readonly isReadOnly?: true;
-
-  /** Creates a run. If the cluster already has a run that has not ended, returns that run as the error. */
-  draftRun(draft: DraftRun): Promise<Result<Run, Run>>;
-  findRun(id: RunId): Promise<Run | null>;
+  findRun(id: RunId): Run | null;
   /** Newest first. */
   listRuns(query: {
     readonly cluster?: ClusterName;
@@ -232,14 +229,50 @@ export interface Store {
     /** `start` lists only the runs that have started, by that time. A scheduled run can start after newer ones. */
     readonly order?: 'start';
     readonly limit?: number;
-  }): Promise<readonly Run[]>;
+  }): readonly Run[];
   /** Newest first. It reads no plans or steps. */
   listRunSummaries(query: {
     readonly clusters: readonly ClusterName[];
     readonly limit?: number;
-  }): Promise<readonly RunSummary[]>;
+  }): readonly RunSummary[];
   /** Returns a scheduled run only if no other run is open. */
-  findActiveRun(cluster: ClusterName): Promise<Run | null>;
+  findActiveRun(cluster: ClusterName): Run | null;
+  findAction(tokenHash: string): ActionRecord | null;
+  findIncident(id: IncidentId): Incident | null;
+  /** Returns the cluster's unresolved incident, if any. */
+  findOpenIncident(cluster: ClusterName): Incident | null;
+  /** Newest first. */
+  listIncidents(query: IncidentQuery): readonly Incident[];
+  /** Newest first. */
+  listIncidentIds(clusters: readonly ClusterName[]): readonly IncidentId[];
+  findTimelineEntry(sequence: number): TimelineEntry | null;
+  /**
+   * Returns entries oldest first. With a limit, returns only the newest entries. An incident's entries include the
+   * earlier ones that led up to it. Here and in `findTimelineEntry`, a corrected entry comes without its user's text.
+   */
+  listTimeline(query: TimelineQuery): readonly TimelineEntry[];
+  countTimeline(query: Omit<TimelineQuery, 'limit'>): number;
+  /** Returns the sequence number and hash of the last entry, or null if the timeline is empty. */
+  timelineHead(): { readonly sequence: number; readonly hash: string } | null;
+  findCard(id: string): Card | null;
+  listCards(subject: CardSubject): readonly Card[];
+  /** Finds the card that was delivered as the given message, for example to determine what a thread is about. */
+  findCardAt(location: {
+    readonly platform: Address['platform'];
+    readonly channel: string;
+    readonly externalId: string;
+  }): Card | null;
+  /** Returns the cards that have an undelivered revision and whose `notBefore` time has been reached, oldest first. */
+  dueCards(now: number): readonly Card[];
+  /** Returns the number of cards that have an undelivered revision, whether or not they are due. */
+  pendingCards(): number;
+  /** Key-value storage for small installation data, such as its id and caches. */
+  getMeta(key: string): string | null;
+}
+
+export interface Store extends StoreReader {
+  /** Creates a run. If the cluster already has a run that has not ended, returns that run as the error. */
+  draftRun(draft: DraftRun): Promise<Result<Run, Run>>;
   /**
    * Records an approval or a rejection. The run becomes `approved` once `required` different people have approved it.
    * It becomes `rejected` after one rejection, even from a user who approved earlier. If `record.at` is at or after
@@ -291,8 +324,6 @@ export interface Store {
     readonly at: number;
     readonly entries: readonly NewTimelineEntry[];
   }): Promise<Run>;
-  findAction(tokenHash: string): Promise<ActionRecord | null>;
-
   /**
    * Opens an incident, unless the cluster has an open incident to join or a recently resolved one to reopen. The
    * opening entry, written in the same transaction, lists the earlier entries that led up to the incident.
@@ -307,14 +338,6 @@ export interface Store {
     readonly change: IncidentChange;
     readonly attribution: Attribution;
   }): Promise<IncidentChangeResult>;
-  findIncident(id: IncidentId): Promise<Incident | null>;
-  /** Returns the cluster's unresolved incident, if any. */
-  findOpenIncident(cluster: ClusterName): Promise<Incident | null>;
-  /** Newest first. */
-  listIncidents(query: IncidentQuery): Promise<readonly Incident[]>;
-  /** Newest first. */
-  listIncidentIds(clusters: readonly ClusterName[]): Promise<readonly IncidentId[]>;
-
   /**
    * Appends entries to the timeline. An entry without an incident is assigned its run's incident, or else its cluster's
    * open incident, in the same transaction. This applies to every method that takes entries. `meta` is stored in
@@ -325,32 +348,10 @@ export interface Store {
     recordedAt: number,
     meta?: readonly MetaEntry[],
   ): Promise<readonly TimelineEntry[]>;
-  findTimelineEntry(sequence: number): Promise<TimelineEntry | null>;
-  /**
-   * Returns entries oldest first. With a limit, returns only the newest entries. An incident's entries include the
-   * earlier ones that led up to it. Here and in `findTimelineEntry`, a corrected entry comes without its user's text.
-   */
-  listTimeline(query: TimelineQuery): Promise<readonly TimelineEntry[]>;
-  countTimeline(query: Omit<TimelineQuery, 'limit'>): Promise<number>;
-  /** Returns the sequence number and hash of the last entry, or null if the timeline is empty. */
-  timelineHead(): Promise<{ readonly sequence: number; readonly hash: string } | null>;
-
   /** Adds a card with revision 1, which is due immediately. An existing card with the same id is left unchanged. */
   addCard(card: NewCard): Promise<Card>;
   /** Records that the messages or files with these IDs repeat the text of these entries. Only `dueCards` lists them. */
   addCopies(entries: readonly number[], address: Address, externalIds: readonly string[]): Promise<void>;
-  findCard(id: string): Promise<Card | null>;
-  listCards(subject: CardSubject): Promise<readonly Card[]>;
-  /** Finds the card that was delivered as the given message, for example to determine what a thread is about. */
-  findCardAt(location: {
-    readonly platform: Address['platform'];
-    readonly channel: string;
-    readonly externalId: string;
-  }): Promise<Card | null>;
-  /** Returns the cards that have an undelivered revision and whose `notBefore` time has been reached, oldest first. */
-  dueCards(now: number): Promise<readonly Card[]>;
-  /** Returns the number of cards that have an undelivered revision, whether or not they are due. */
-  pendingCards(): Promise<number>;
   /** Increments a card's revision without changing its run, for a button click that only re-renders the card. */
   touchCard(id: string): Promise<void>;
   /**
@@ -371,15 +372,11 @@ export interface Store {
     readonly gone: boolean;
     readonly reason: string;
   }): Promise<void>;
-
   /**
    * Deduplicates incoming events: returns true only the first time that a delivery id is seen. Ids older than a day may
    * be forgotten.
    */
   claimDelivery(id: string, now: number): Promise<boolean>;
-
-  /** Key-value storage for small installation data, such as its id and caches. */
-  getMeta(key: string): Promise<string | null>;
   setMeta(key: string, value: string): Promise<void>;
   close(): Promise<void>;
 }

@@ -13,7 +13,7 @@ export interface SharedProberDeps {
   readonly prober: Prober;
   readonly clock: Pick<Clock, 'nowMs'>;
   /** Returns when the cluster's executing run last began or ended a step (epoch ms), or null if there is no such run. */
-  readonly loadRunChangeTime: (cluster: ClusterName) => Promise<number | null>;
+  readonly loadRunChangeTime: (cluster: ClusterName) => number | null;
 }
 
 export interface SharedProber extends Prober {
@@ -62,7 +62,7 @@ export function createSharedProber({ prober, clock, loadRunChangeTime }: SharedP
   }
 
   async function runProbe(cluster: ClusterConfig, depth: Depth, onMember: MemberListener): Promise<SharedResult> {
-    const runChangedAt = await loadRunChangeTime(cluster.name);
+    const runChangedAt = loadRunChangeTime(cluster.name);
     const reused = runChangedAt === null ? null : findReusableResult(cluster, depth, runChangedAt);
     if (reused !== null) return { observation: reused, isDuringRun: true };
     const { timeoutMs, skipsLinkTests, isMonitoring } = depth;

@@ -28,7 +28,7 @@ function begin(approvals: Partial<ApprovalPolicy>, observation: ClusterObservati
 }
 
 async function latestRun(): Promise<Run> {
-  return (await world.store.listRuns({ limit: 1 }))[0];
+  return world.store.listRuns({ limit: 1 })[0];
 }
 
 /** Makes Alice request a run. Returns whether she may approve it, by the policy and by its card. */

@@ -32,7 +32,7 @@ async function findShortfall(deps, approved, scope = 'start') {
 }
 
 async function latestRun(): Promise<Run> {
-  return (await world.store.listRuns({ limit: 1 }))[0]!;
+  return world.store.listRuns({ limit: 1 })[0]!;
 }
 
 test('an approval stops counting if its approver loses the role, and the card asks for another', async () => {

@@ -89,7 +89,7 @@ describe('without viewers', () => {
   test('the plan for a cluster without a channel goes to the console, and the requester learns how it is approved', async () => {
     const clusters = [{ ...world.lab, channels: NO_CHANNELS }];
     const messages = await world.send(world.ada, OTHER_CHANNEL, line('recover lab'), clusters);
-    const [run] = await world.deps.store.listRuns({ cluster: world.lab.name });
+    const [run] = world.deps.store.listRuns({ cluster: world.lab.name });
     expect(listReaders(messages, `approve ${run?.id}`)).toEqual(['ADA', 'console']);
     expect(listReaders(messages, 'lab')).not.toContain(OTHER_CHANNEL.channel);
   });
@@ -124,11 +124,7 @@ describe('a credential is redacted before it is stored', () => {
   async function expectRedacted(body: Inbound['body']): Promise<void> {
     const messages = await world.send(world.ada, VAULT_CHANNEL, body);
     const { store } = world.deps;
-    const stored = JSON.stringify([
-      await store.listTimeline({}),
-      await store.listRuns({}),
-      await store.listIncidents({}),
-    ]);
+    const stored = JSON.stringify([store.listTimeline({}), store.listRuns({}), store.listIncidents({})]);
     expect(stored).toContain('use password: [redacted] there');
     expect(stored + JSON.stringify(messages)).not.toContain('hunter2');
     expect(JSON.stringify(messages)).toContain('Lockstep removed what looks like a secret');
@@ -145,7 +141,7 @@ describe('a credential is redacted before it is stored', () => {
   test('and a sentence that only names one is kept', async () => {
     const sentence = 'We found oidc.client.secret not rotated.';
     const messages = await world.send(world.ada, VAULT_CHANNEL, line(`incident note ${sentence}`));
-    expect((await world.deps.store.listTimeline({ limit: 1 }))[0]?.text).toBe(sentence);
+    expect(world.deps.store.listTimeline({ limit: 1 })[0]?.text).toBe(sentence);
     expect(JSON.stringify(messages)).not.toContain('Lockstep removed');
   });
 

@@ -65,13 +65,13 @@ export async function attempt({ options, requester, person, stage, body }: Attem
   const fixture = createFixture();
   const incident = stage === 'incident' ? await openIncident(fixture, requester) : null;
   const run = stage === 'none' || stage === 'incident' ? null : await createRun(fixture, requester, options, stage);
-  const before = (await fixture.store.timelineHead())?.sequence ?? 0;
+  const before = fixture.store.timelineHead()?.sequence ?? 0;
   fixture.replies.length = 0;
   fixture.clock.now += 1_000;
   const sent = buildBody(body, run, incident);
   await fixture.handlerFor(options)(inbound(person, sent));
-  const after = run === null ? await fixture.store.findActiveRun(aCluster().name) : await fixture.store.findRun(run.id);
-  const entries = await fixture.store.listTimeline({});
+  const after = run === null ? fixture.store.findActiveRun(aCluster().name) : fixture.store.findRun(run.id);
+  const entries = fixture.store.listTimeline({});
   return {
     letter: toOutcomeLetter(fixture, after),
     effect: detectEffect(
@@ -135,7 +135,7 @@ function createFixture(observation: ClusterObservation = OBSERVATION): Fixture {
           settled: (run) => store.findRun(run),
           async resume(request) {
             resumed.push(request);
-            return (await store.findRun(request.run))!;
+            return store.findRun(request.run)!;
           },
         },
         outbox: { kick: () => undefined },
@@ -233,7 +233,7 @@ async function getDraft(requester: Person, options: ClusterOptions, stage: Initi
 }
 
 async function requireRun(store: Store, id: RunId): Promise<Run> {
-  const run = await store.findRun(id);
+  const run = store.findRun(id);
   if (run === null) throw new Error(`no run ${id}`);
   return run;
 }

@@ -21,7 +21,7 @@ async function draft(line = 'recover prod'): Promise<RunId> {
 }
 
 async function timelineKinds(): Promise<readonly string[]> {
-  return (await world.store.listTimeline({})).map((entry) => entry.kind);
+  return world.store.listTimeline({}).map((entry) => entry.kind);
 }
 
 describe('a plan that requires break-glass', () => {
@@ -58,10 +58,10 @@ describe('a plan that requires break-glass', () => {
     const run = await draft(DEAD_MEMBER_RECOVERY);
     await world.type('carol', 'approve --break-glass "m3 burnt down"');
     expect(world.started).toEqual([run]);
-    const approval = (await world.store.listTimeline({ run })).find(({ kind }) => kind === 'approval-given');
+    const approval = world.store.listTimeline({ run }).find(({ kind }) => kind === 'approval-given');
     expect(approval?.text).toContain('BREAK-GLASS');
     expect(approval?.text).toContain('m3 burnt down');
-    expect((await world.store.findRun(run))?.approvals[0]?.reason).toBe('m3 burnt down');
+    expect(world.store.findRun(run)?.approvals[0]?.reason).toBe('m3 burnt down');
   });
 
   test('reads the reason for its button from the rest of the line', async () => {
@@ -69,7 +69,7 @@ describe('a plan that requires break-glass', () => {
     const run = await draft(DEAD_MEMBER_RECOVERY);
     await world.type('carol', '1 the board of m3 is burnt');
     expect(world.started).toEqual([run]);
-    expect((await world.store.findRun(run))?.approvals[0]?.reason).toBe('the board of m3 is burnt');
+    expect(world.store.findRun(run)?.approvals[0]?.reason).toBe('the board of m3 is burnt');
   });
 
   test('has a card that is marked BREAK-GLASS and names the excluded member and the approvers', async () => {

@@ -40,7 +40,7 @@ async function type(id: string, text: string, where: Partial<Address> = {}, deli
     linkTo: async ({ channel }, ts) => `https://chat.example/${channel}/${ts}`,
   });
   const deliver = async (): Promise<void> => {
-    for (const { id: card, revision } of await store.dueCards(Number.MAX_SAFE_INTEGER)) {
+    for (const { id: card, revision } of store.dueCards(Number.MAX_SAFE_INTEGER)) {
       if (deliveryFails) await store.recordDeliveryFailure({ card, notBefore: 0, gone: false, reason: DELIVERY_ERROR });
       else await store.recordDelivery({ card, revision, externalId: `1.${revision}` });
     }
@@ -71,8 +71,8 @@ const privateReplies = () =>
   posts.filter(({ address }) => address.user !== null).map(({ rendered }) => rendered.message);
 
 async function runCards(): Promise<readonly string[]> {
-  const [run] = await world.store.listRuns({});
-  const cards = await world.store.listCards({ kind: 'run', run: run!.id });
+  const [run] = world.store.listRuns({});
+  const cards = world.store.listCards({ kind: 'run', run: run!.id });
   return cards.map(({ address: { platform, channel, thread } }) => `${platform} ${channel} ${thread}`);
 }
 
@@ -110,8 +110,8 @@ test('a typed approval is confirmed privately with a link to the card', async ()
 
 test("an incident opened in another channel posts its cards in the cluster's channels", async () => {
   await type('ADA', 'incident open prod version skew');
-  const [incident] = await world.store.listIncidents({});
-  const cards = await world.store.listCards({ kind: 'incident', incident: incident!.id });
+  const [incident] = world.store.listIncidents({});
+  const cards = world.store.listCards({ kind: 'incident', incident: incident!.id });
   expect(cards.map(({ address }) => address.channel)).toEqual([CLUSTER_CHANNELS.slack, CLUSTER_CHANNELS.discord]);
   expect(JSON.stringify(privateReplies())).toContain('View the card');
 });
@@ -120,9 +120,7 @@ test("a refused approval is also posted once in the run's thread, because a priv
   await type('ADA', 'recover prod', { channel: CLUSTER_CHANNELS.slack });
   await type('ADA', 'approve');
   await type('ADA', 'approve  ');
-  const entries = (await world.store.listTimeline({})).filter(({ kind }) => kind === 'approval-refused');
-  const cardsPerEntry = await Promise.all(
-    entries.map(({ sequence }) => world.store.listCards({ kind: 'timeline-entry', sequence })),
-  );
+  const entries = world.store.listTimeline({}).filter(({ kind }) => kind === 'approval-refused');
+  const cardsPerEntry = entries.map(({ sequence }) => world.store.listCards({ kind: 'timeline-entry', sequence }));
   expect(cardsPerEntry.map((cards) => cards.length)).toEqual([2, 0]);
 });

@@ -26,8 +26,8 @@ const values = async (command: string, param: string, typed: string): Promise<re
   (await chatApi.suggest({ person: alice, command, param, typed })).map(({ value }) => value);
 
 test('suggests the clusters, runs and incidents that the user may view, best match first', async () => {
-  const [run] = await world.store.listRuns({});
-  const [incident] = await world.store.listIncidents({});
+  const [run] = world.store.listRuns({});
+  const [incident] = world.store.listIncidents({});
   expect(await values('status', 'cluster', '')).toEqual(['prod']);
   expect(await values('status', 'cluster', 'sec')).toEqual([]);
   expect(await values('runs', 'run', '')).toEqual([run?.id]);
@@ -48,8 +48,8 @@ test('suggests enum values and commands by prefix, then by substring, then by si
 });
 
 test('the home page shows pending approvals, open incidents and the last known state of each cluster', async () => {
-  const [run] = await world.store.listRuns({});
-  const [incident] = await world.store.listIncidents({});
+  const [run] = world.store.listRuns({});
+  const [incident] = world.store.listIncidents({});
   const page = await chatApi.home(alice);
   const shown = JSON.stringify(page.blocks);
   expect(page.summary).toBe('1 cluster, 1 open incident, 1 run to approve');

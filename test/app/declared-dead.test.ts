@@ -31,7 +31,7 @@ async function requestRemoval(approvals: Partial<ApprovalPolicy> = {}): Promise<
 }
 
 async function latestRun(): Promise<Run> {
-  return (await world.store.listRuns({ limit: 1 }))[0];
+  return world.store.listRuns({ limit: 1 })[0];
 }
 
 async function listRefusalCodes(person: string, line: string): Promise<readonly string[]> {
@@ -40,7 +40,7 @@ async function listRefusalCodes(person: string, line: string): Promise<readonly 
 
 test('a removal opens an incident, whose timeline has the run', async () => {
   const { id, cluster, incident } = await requestRemoval();
-  expect(await world.store.findOpenIncident(cluster)).toMatchObject({ id: incident });
+  expect(world.store.findOpenIncident(cluster)).toMatchObject({ id: incident });
   expect(only(await world.type('bob', `timeline ${incident}`), 'timeline').entries).toContainEqual(
     expect.objectContaining({ run: id }),
   );
@@ -69,7 +69,7 @@ describe('the approval', () => {
       const { id } = await requestRemoval();
       await world.type('bob', line);
       expect(world.started).toEqual([id]);
-      expect(await world.store.listTimeline({ run: id, kind: 'approval-given' })).toMatchObject([
+      expect(world.store.listTimeline({ run: id, kind: 'approval-given' })).toMatchObject([
         { actor: expect.stringContaining('bob'), says: [{ code: 'approved', dead: ['m3'], glass: null }] },
       ]);
     },
@@ -117,7 +117,7 @@ describe('the approval', () => {
     await stopRestoredRuns(world.store, world.clock.now);
     expect(await listRefusalCodes('bob', `approve ${id}`)).toEqual(['confirm-dead']);
     await world.type('carol', `approve ${id} --confirm-dead m3`);
-    const entries = await world.store.listTimeline({ run: id, kind: 'approval-given' });
+    const entries = world.store.listTimeline({ run: id, kind: 'approval-given' });
     expect(entries.at(-1)?.says).toMatchObject([{ code: 'reapproved', by: 'console:carol', dead: ['m3'] }]);
   });
 
@@ -176,14 +176,14 @@ describe('the record of a dead member', () => {
     expect(await listDeclared()).toEqual(['m3']);
     await moveRun('aborted');
     expect(await listDeclared()).toEqual(['m3']);
-    expect(await listDeclared({ ...world.store, findRun: async () => null })).toEqual(['m3']);
+    expect(await listDeclared({ ...world.store, findRun: () => null })).toEqual(['m3']);
   });
 
   test('is dropped if the run ends without a change', async () => {
     await startRemoval();
     await moveRun('aborted');
     expect(await listDeclared()).toEqual([]);
-    expect(await listDeclared({ ...world.store, findRun: async () => null })).toEqual([]);
+    expect(await listDeclared({ ...world.store, findRun: () => null })).toEqual([]);
   });
 
   test('counts after the restore of a backup in which the run was only approved', async () => {

@@ -25,11 +25,11 @@ beforeEach(async () => {
 afterEach(() => world.close());
 
 async function load(): Promise<Incident> {
-  return (await world.store.findIncident(id))!;
+  return world.store.findIncident(id)!;
 }
 
 async function listEntries(code: string): Promise<readonly TimelineEntry[]> {
-  return (await world.store.listTimeline({ incident: id })).filter(({ says }) => says?.[0]?.code === code);
+  return world.store.listTimeline({ incident: id }).filter(({ says }) => says?.[0]?.code === code);
 }
 
 async function typeForText(person: string, line: string): Promise<string> {
@@ -120,7 +120,7 @@ describe('incident report', () => {
 
   test("its options stay text in the other actions' lines", async () => {
     await world.type('alice', 'incident note ran sync --file a --cause b', 'incident resolve --summary "a cable"');
-    const notes = await world.store.listTimeline({ incident: id, kind: 'note' });
+    const notes = world.store.listTimeline({ incident: id, kind: 'note' });
     expect(notes.map(({ text }) => text)).toContain('ran sync --file a --cause b');
     expect((await load()).summary).toBe('a cable');
   });

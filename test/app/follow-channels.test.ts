@@ -100,7 +100,7 @@ describe.each(['blocked', 'gone'] as const)('after a wrong channel has answered 
     const [card, ...replies] = posts;
     expect(listRoots()).toMatchObject([{ channel: RIGHT, calls: ['slack:ONCALL'] }]);
     expect(replies).toMatchObject([{ channel: RIGHT, thread: card!.id }]);
-    expect(await store.pendingCards()).toBe(0);
+    expect(store.pendingCards()).toBe(0);
   });
 
   test("a plan that awaits approval mentions its approvers in the incident's thread", async () => {
@@ -144,7 +144,7 @@ test('a first channel gets the alert and the plan that were waiting at the conso
   const { world, alert, deliver, reload, posts, listRoots } = createFixture(null);
   await alert();
   await deliver();
-  expect(await world.store.listIncidents({})).toMatchObject([{ state: 'open', origin: 'watch' }]);
+  expect(world.store.listIncidents({})).toMatchObject([{ state: 'open', origin: 'watch' }]);
   await world.type('alice', 'recover prod');
   await reload(RIGHT);
   const [card, ...replies] = posts;

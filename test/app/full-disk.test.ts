@@ -39,5 +39,5 @@ test('recover creates no run', async () => {
   setUp();
   const lines = await world.type('alice', 'recover prod');
   expect(listData(lines).map((data) => data.kind)).toEqual(['problem']);
-  expect(await world.store.listRuns({})).toEqual([]);
+  expect(world.store.listRuns({})).toEqual([]);
 });

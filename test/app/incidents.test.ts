@@ -40,11 +40,11 @@ describe('an incident', () => {
     setUp();
     await openIncident();
     const words = (length: number): string => 'word '.repeat(length).slice(0, length - 1) + 's';
-    const head = await world.store.timelineHead();
+    const head = world.store.timelineHead();
     expect(only(await world.type('alice', `${command} ${words(limit + 1)}`), 'problem').text).toMatch(/limit is \d+/);
-    expect(await world.store.timelineHead()).toEqual(head);
+    expect(world.store.timelineHead()).toEqual(head);
     await world.type('alice', `${command} ${words(limit)}`);
-    expect(JSON.stringify(await world.store.listTimeline({ after: head.sequence }))).toContain(words(limit));
+    expect(JSON.stringify(world.store.listTimeline({ after: head.sequence }))).toContain(words(limit));
   });
 
   test('refuses a text after the number of a button if no command could hold it', async () => {
@@ -81,7 +81,7 @@ describe('an incident', () => {
         line,
       ).toEqual(['edit']);
     }
-    expect((await world.store.findIncident(id as IncidentId))?.summary).toBe('a loose cable');
+    expect(world.store.findIncident(id as IncidentId)?.summary).toBe('a loose cable');
     expect(only(await world.type('alice', 'incident lead carol'), 'incident').lead).toBe('carol');
     expect(
       only(await world.type('alice', 'incident list'), 'incidents').incidents.map(({ incident }) => incident),
@@ -92,7 +92,7 @@ describe('an incident', () => {
     setUp();
     const id = await openIncident();
     expect(await openIncident('incident open something else')).toBe(id);
-    expect(await world.store.listTimeline({ kind: 'note', limit: 1 })).toMatchObject([{ text: 'something else' }]);
+    expect(world.store.listTimeline({ kind: 'note', limit: 1 })).toMatchObject([{ text: 'something else' }]);
   });
 
   test('can be acknowledged and can start a recovery through its buttons', async () => {
@@ -124,7 +124,7 @@ describe('a recovery', () => {
       ['post', 'plan'],
     ]);
     expect(plan?.thread).toBe(card?.id);
-    const incident = await world.store.findOpenIncident(aCluster().name);
+    const incident = world.store.findOpenIncident(aCluster().name);
     expect(incident).toMatchObject({ origin: 'recover', severity: 'critical', runs: [only(lines, 'plan').run] });
     const later = await world.type('bob', 'approve');
     expect(
@@ -137,7 +137,7 @@ describe('a recovery', () => {
     const { run: id } = only(await world.type('alice', 'recover prod'), 'plan');
     await world.type('bob', 'approve');
     const { store, clock, deps } = world;
-    const run = await store.findRun(id);
+    const run = store.findRun(id);
     const readCard = async () =>
       consoleVisible(
         (await createCardRenderer(deps).render({ kind: 'incident', incident: run.incident }, 'slack')).message,
@@ -180,13 +180,13 @@ describe('a recovery', () => {
     setUp();
     const id = await openIncident();
     await world.type('alice', 'recover prod');
-    expect((await world.store.findIncident(id as IncidentId))?.runs).toHaveLength(1);
+    expect(world.store.findIncident(id as IncidentId)?.runs).toHaveLength(1);
   });
 
   test('opens no incident for a dry run or a refusal', async () => {
     setUp();
     await world.type('alice', 'recover prod --dry-run', 'recover prod --strategy sql-live');
-    expect(await world.store.listIncidents({})).toEqual([]);
+    expect(world.store.listIncidents({})).toEqual([]);
   });
 });
 
@@ -225,7 +225,7 @@ describe('the timeline of an incident', () => {
       endedAt: before + 60_000,
     };
     await world.type('alice', 'status prod');
-    const entries = await world.store.listTimeline({});
+    const entries = world.store.listTimeline({});
     const onlineEntries = entries.filter(({ state }) => state === 'serving');
     expect(onlineEntries.map(({ member, since, happenedAt }) => [member, since, happenedAt])).toEqual(
       ['m1', 'm2', 'm3'].map((member) => [member, startedAt, before + 60_000]),
@@ -237,10 +237,10 @@ describe('the timeline of an incident', () => {
   test('records a restart of Lockstep only while the incident is open', async () => {
     setUp();
     await recordRestart(world.deps);
-    expect(await world.store.listTimeline({})).toEqual([]);
+    expect(world.store.listTimeline({})).toEqual([]);
     const id = await openIncident();
     await recordRestart(world.deps);
-    expect((await world.store.listTimeline({ incident: id as IncidentId })).map(({ kind }) => kind)).toContain(
+    expect(world.store.listTimeline({ incident: id as IncidentId }).map(({ kind }) => kind)).toContain(
       'lockstep-started',
     );
   });
@@ -250,7 +250,7 @@ describe('a chat message added to the timeline', () => {
   test('is attached to the run or incident of its thread, with its author and permalink', async () => {
     setUp();
     const lines = await world.type('alice', 'recover prod');
-    const incident = await world.store.findOpenIncident(aCluster().name);
+    const incident = world.store.findOpenIncident(aCluster().name);
     for (const thread of [lines[0]?.id ?? '', lines[1]?.id ?? '']) {
       const note: Inbound['body'] = {
         kind: 'note',
@@ -266,7 +266,7 @@ describe('a chat message added to the timeline', () => {
       const detached = new AbortController().signal;
       await createInbound(world.deps, COMMANDS)({ deliveryId: `d-${thread}`, person, address, body: note, detached });
     }
-    const notes = (await world.store.listTimeline({})).filter(({ kind }) => kind === 'note');
+    const notes = world.store.listTimeline({}).filter(({ kind }) => kind === 'note');
     expect(notes.map((entry) => [entry.incident, entry.run !== null, entry.author, entry.link])).toEqual([
       [incident?.id, false, 'dora', 'https://chat.example/1'],
       [incident?.id, true, 'dora', 'https://chat.example/1'],
@@ -283,7 +283,7 @@ test('an empty chat message is not stored, and a very long one is truncated with
     const detached = new AbortController().signal;
     const body = { kind: 'note', note } as const;
     await createInbound(world.deps, COMMANDS)({ deliveryId: `d-${text.length}`, person, address, body, detached });
-    return (await world.store.listTimeline({})).at(-1)?.evidence ?? null;
+    return world.store.listTimeline({}).at(-1)?.evidence ?? null;
   };
   expect(await add(' \n')).toBeNull();
   expect(await add('line\n'.repeat(1600))).toBe('line\n'.repeat(1600));

@@ -66,7 +66,7 @@ describe('an incident', () => {
     await world.type('alice', 'incident resolve');
     world.clock.now += DAY_MS;
     await remindOfDraftReports(world.deps, cluster);
-    const [reminder] = await world.store.listTimeline({ limit: 1 });
+    const [reminder] = world.store.listTimeline({ limit: 1 });
     expect(await listFates(reminder)).toEqual(['posted']);
     await world.type('alice', `incident ${action}`);
     expect(await listFates(reminder)).toEqual(['dropped']);
@@ -75,7 +75,7 @@ describe('an incident', () => {
 
 describe('a run', () => {
   async function moveTo(to: RunState): Promise<void> {
-    const from = [(await world.store.findRun(RUN_A)).state];
+    const from = [world.store.findRun(RUN_A).state];
     await world.store.changeState({ run: RUN_A, from, to, at: world.clock.now, explanation: null, entries: [] });
   }
   async function pause(): Promise<TimelineEntry> {
@@ -86,7 +86,7 @@ describe('a run', () => {
   async function remindLater(): Promise<TimelineEntry> {
     world.clock.now += HOUR_MS;
     await remindOfPausedRun(world.deps, cluster);
-    return (await world.store.listTimeline({ limit: 1 }))[0];
+    return world.store.listTimeline({ limit: 1 })[0];
   }
   const say = (payload: object) => append({ kind: 'note', run: RUN_A, says: [payload] });
   beforeEach(async () => {

@@ -51,7 +51,7 @@ async function typeInChannel(
   // The command waits for the link to its card, so deliver all pending cards whenever it sleeps.
   const timers = {
     async sleep() {
-      for (const { id: card, revision } of await world.store.dueCards(Number.MAX_SAFE_INTEGER)) {
+      for (const { id: card, revision } of world.store.dueCards(Number.MAX_SAFE_INTEGER)) {
         await world.store.recordDelivery({ card, revision, externalId: `1.${revision}` });
       }
       return 'elapsed' as const;
@@ -72,7 +72,7 @@ async function typeInChannel(
 }
 
 async function notes(): Promise<readonly { readonly text: string; readonly incident: string | null }[]> {
-  const entries = await world.store.listTimeline({});
+  const entries = world.store.listTimeline({});
   return entries.filter(({ kind }) => kind === 'note').map(({ text, incident }) => ({ text, incident }));
 }
 
@@ -87,7 +87,7 @@ describe('a command typed in the channel of another cluster', () => {
     await typeInChannel('prod', 'incident open prod storage', 'i0prod1');
     await typeInChannel('lab', 'incident open lab storage', 'i0lab11');
     await typeInChannel('lab', `incident ${input}`);
-    const state = async (id: string) => (await world.store.findIncident(id as IncidentId))?.state;
+    const state = async (id: string) => world.store.findIncident(id as IncidentId)?.state;
     expect(await state('i0prod1')).toBe(input.startsWith('ack') ? 'acknowledged' : 'resolved');
     expect(await state('i0lab11')).toBe('open');
   });
@@ -106,15 +106,13 @@ describe('a command typed in the channel of another cluster', () => {
   ])('opens an incident on the cluster it names: %s', async (input, title) => {
     setUp('prod', 'lab');
     await typeInChannel('lab', `incident open ${input}`);
-    expect(await world.store.listIncidents({})).toMatchObject([{ cluster: 'prod', title }]);
+    expect(world.store.listIncidents({})).toMatchObject([{ cluster: 'prod', title }]);
   });
 
   test('uses the cluster of the channel if the incident title names no cluster', async () => {
     setUp('prod', 'lab');
     await typeInChannel('lab', 'incident open On production nobody noticed');
-    expect(await world.store.listIncidents({})).toMatchObject([
-      { cluster: 'lab', title: 'On production nobody noticed' },
-    ]);
+    expect(world.store.listIncidents({})).toMatchObject([{ cluster: 'lab', title: 'On production nobody noticed' }]);
   });
 
   test.each(['prod: moved the rack', 'prod — moved the rack'])(
@@ -164,7 +162,7 @@ describe('an option', () => {
     async (option) => {
       setUp('prod');
       await world.type('alice', 'incident open prod storage', `incident note the rack was moved ${option}`);
-      const [entry] = (await world.store.listTimeline({})).filter(({ kind }) => kind === 'note');
+      const [entry] = world.store.listTimeline({}).filter(({ kind }) => kind === 'note');
       expect(entry).toMatchObject({ text: 'the rack was moved', happenedAt: NOW - 20 * MINUTE });
     },
   );
@@ -192,7 +190,7 @@ test.each([
   setUp('prod');
   const { run } = only(await world.type('alice', 'recover prod'), 'plan');
   expect(only(await world.type('bob', `reject ${input}`), 'problem').text).toMatch(/^Run r000000 was not found/);
-  expect((await world.store.findRun(run as RunId))?.state).toBe('awaiting-approval');
+  expect(world.store.findRun(run as RunId)?.state).toBe('awaiting-approval');
 });
 
 test('watch mute accepts informal durations and times, and reports when the mute ends', async () => {
@@ -234,9 +232,7 @@ describe('an id or cluster name that follows other words', () => {
     setUp('prod', 'lab');
     const { run } = only(await world.type('alice', 'recover prod'), 'plan');
     const lines = await world.type('bob', `reject ${input}`);
-    expect((await world.store.findRun(run as RunId))?.state, JSON.stringify(lines.at(-1)?.message)).toBe(
-      'awaiting-approval',
-    );
+    expect(world.store.findRun(run as RunId)?.state, JSON.stringify(lines.at(-1)?.message)).toBe('awaiting-approval');
     expect(['problem', 'refusal']).toContain(listData(lines).at(-1)?.kind);
   });
 
@@ -246,7 +242,7 @@ describe('an id or cluster name that follows other words', () => {
       setUp('prod', 'lab');
       await world.type('alice', 'incident open prod storage');
       for (const action of ['ack', 'mitigate', 'resolve']) await world.type('alice', `incident ${action} ${input}`);
-      expect(await world.store.listIncidents({})).toMatchObject([{ state: 'open' }]);
+      expect(world.store.listIncidents({})).toMatchObject([{ state: 'open' }]);
     },
   );
 
@@ -254,16 +250,16 @@ describe('an id or cluster name that follows other words', () => {
     setUp('prod', 'lab');
     const { run } = only(await world.type('alice', 'recover prod'), 'plan');
     await world.type('bob', `reject the one on prod, ${run}, is late`);
-    expect((await world.store.findRun(run as RunId))?.state).toBe('rejected');
+    expect(world.store.findRun(run as RunId)?.state).toBe('rejected');
   });
 
   test('is ignored if it only resembles an id', async () => {
     setUp('prod');
     const { run } = only(await world.type('alice', 'recover prod'), 'plan');
     await world.type('bob', 'reject it is off, see rack123 and route66');
-    expect((await world.store.findRun(run as RunId))?.state).toBe('rejected');
+    expect(world.store.findRun(run as RunId)?.state).toBe('rejected');
     await world.type('alice', 'incident resolve fixed by issue42');
-    expect(await world.store.listIncidents({})).toMatchObject([{ state: 'resolved' }]);
+    expect(world.store.listIncidents({})).toMatchObject([{ state: 'resolved' }]);
   });
 
   test('is stored unchanged in a note', async () => {

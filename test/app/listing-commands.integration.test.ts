@@ -232,7 +232,7 @@ describe('logs', () => {
 
 describe('a new incident', () => {
   const listExcerpts = async ({ store }: ReturnType<typeof setUp>['stage']) =>
-    (await store.listTimeline({ kind: 'note' })).map(({ member, evidence }) => ({ member, evidence }));
+    store.listTimeline({ kind: 'note' }).map(({ member, evidence }) => ({ member, evidence }));
 
   test("gets the failing member's last lines in its thread, once and without informational lines", async () => {
     const { stage } = setUp(healthy({ m2: { daemon: 'crash-looping' } }), { log: buildCrashLoopLog(30) });
@@ -269,7 +269,7 @@ describe('a new incident', () => {
   ] as const)('is opened without lines if %s', async (_, observation, failures) => {
     const { stage } = setUp(observation, { log: buildCrashLoopLog(3), failures });
     await stage.say('ada', 'incident open prod slow');
-    expect(await stage.store.listIncidents({})).toHaveLength(1);
+    expect(stage.store.listIncidents({})).toHaveLength(1);
     expect(await listExcerpts(stage)).toEqual([]);
   });
 });

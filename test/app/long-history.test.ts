@@ -28,10 +28,10 @@ function createCountingWorld(reads: number[]): World {
     observation: downgradedAll(),
     store: (store): Store => ({
       ...store,
-      listTimeline: (query) => store.listTimeline(query).then(count),
-      listRuns: (query) => store.listRuns(query).then(count),
-      findRun: (id) => store.findRun(id).then(count),
-      listIncidents: (query) => store.listIncidents(query).then(count),
+      listTimeline: (query) => count(store.listTimeline(query)),
+      listRuns: (query) => count(store.listRuns(query)),
+      findRun: (id) => count(store.findRun(id)),
+      listIncidents: (query) => count(store.listIncidents(query)),
     }),
   });
   worlds.push(world);
@@ -113,9 +113,9 @@ describe('an export that is longer than a chat allows', () => {
     for (const run of sample.runs) await world.store.draftRun(aDraft(run, { entries: [], cards: [], actions: [] }));
     const recorded = sample.entries.map(({ entry }) => ({ ...entry, cluster: PROD }));
     await world.store.appendTimeline([...recorded, anEntry('The rack in the Büro.', { happenedAt: NOW })], NOW);
-    const entries = await world.store.listTimeline({ cluster: PROD });
+    const entries = world.store.listTimeline({ cluster: PROD });
     expect(entries.length).toBeGreaterThan(MAX_FILE_ENTRIES);
-    const subject = await loadReportSubject(world.deps, {
+    const subject = loadReportSubject(world.deps, {
       kind: 'cluster',
       name: PROD,
       cluster: PROD,

@@ -16,8 +16,8 @@ test('full ids, buttons and commands without an id load few runs, and an id pref
   let runsLoaded = 0;
   const withCounting = (store: Store): Store => ({
     ...store,
-    async listRuns(query) {
-      const runs = await store.listRuns(query);
+    listRuns(query) {
+      const runs = store.listRuns(query);
       runsLoaded += runs.length;
       return runs;
     },

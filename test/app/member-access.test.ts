@@ -67,7 +67,7 @@ describe.each([
     open(access, withProgram(observation, program));
     const refusal = only(await world.type('alice', line), 'refusal');
     expect(refusal.reasons.map((reason) => reason.code)).toEqual([code]);
-    expect({ sent, probes, runs: await world.store.listRuns({}) }).toEqual({ sent: [], probes: 1, runs: [] });
+    expect({ sent, probes, runs: world.store.listRuns({}) }).toEqual({ sent: [], probes: 1, runs: [] });
   });
 
   test('staged files are left alone until the members allow their removal', async () => {
@@ -145,7 +145,7 @@ describe('an outdated lockstep-member', () => {
     expect(entries).toMatchObject([
       { finding: 'program-outdated', text: expect.stringMatching(/lockstep update-program/) },
     ]);
-    expect(await world.store.listIncidents({})).toEqual([]);
+    expect(world.store.listIncidents({})).toEqual([]);
   });
 });
 

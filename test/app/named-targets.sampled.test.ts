@@ -33,7 +33,7 @@ async function openIncident(cluster: string): Promise<IncidentId> {
 }
 
 async function lastNote(): Promise<{ readonly text: string; readonly incident: string | null } | undefined> {
-  const entries = await world.store.listTimeline({});
+  const entries = world.store.listTimeline({});
   const note = entries.findLast(({ kind }) => kind === 'note');
   return note === undefined ? undefined : { text: note.text, incident: note.incident };
 }
@@ -63,7 +63,7 @@ describe('reject', () => {
     const problem = only(await world.type('bob', `reject ${input}`), 'problem');
     expect(problem.code).toBe('unknown-run');
     expect(problem.text).toMatch(/^Run r(?:000000|9) was not found/);
-    expect((await world.store.findRun(run))?.state).toBe('awaiting-approval');
+    expect(world.store.findRun(run)?.state).toBe('awaiting-approval');
   });
 
   test.each(['rack is off', 'release is wrong', 'Not tonight', 'it is "too late"', '"prod is busy"', 'prod is busy'])(
@@ -72,8 +72,8 @@ describe('reject', () => {
       setUp('prod');
       const run = await createPendingRun('prod');
       await world.type('bob', `reject ${reason}`);
-      expect((await world.store.findRun(run))?.state).toBe('rejected');
-      const entries = await world.store.listTimeline({ run });
+      expect(world.store.findRun(run)?.state).toBe('rejected');
+      const entries = world.store.listTimeline({ run });
       expect(entries.find(({ kind }) => kind === 'rejected')?.text).toContain(reason.replace(/^"(.*)"$/, '$1'));
     },
   );
@@ -86,7 +86,7 @@ describe('reject', () => {
       const refusal = only(await world.type('bob', `reject ${input}`), 'refusal');
       expect(refusal, input).toMatchObject({ reasons: [{ code: 'ambiguous-run' }], next: `reject ${run}` });
     }
-    expect((await world.store.findRun(run))?.state).toBe('awaiting-approval');
+    expect(world.store.findRun(run)?.state).toBe('awaiting-approval');
   });
 
   test('suggests the correct id if the typed id has an extra character', async () => {
@@ -115,7 +115,7 @@ describe('an incident named in a command', () => {
         text: expect.stringMatching(/^Incident i000000 was not found/) as string,
       });
     }
-    expect((await world.store.findIncident(incident))?.state).toBe('open');
+    expect(world.store.findIncident(incident)?.state).toBe('open');
     expect(await lastNote()).toBeUndefined();
   });
 
@@ -131,7 +131,7 @@ describe('an incident named in a command', () => {
     expect(only(await world.type('alice', 'incident resolve r000000 worked'), 'refusal').reasons[0]?.text).toBe(
       'No incidents have been recorded for r000000 yet.',
     );
-    expect((await world.store.findIncident(lab))?.state).toBe('mitigated');
+    expect(world.store.findIncident(lab)?.state).toBe('mitigated');
   });
 });
 
@@ -204,7 +204,7 @@ test('free text after incident ack is recorded', async () => {
   setUp('prod');
   const incident = await openIncident('prod');
   await world.type('alice', 'incident ack on my way');
-  const entries = await world.store.listTimeline({ incident });
+  const entries = world.store.listTimeline({ incident });
   expect(entries.find(({ kind }) => kind === 'incident-acknowledged')?.text).toBe(
     `Acknowledged incident ${incident}: on my way`,
   );
@@ -233,7 +233,7 @@ describe('with generated ids and text', () => {
   test('a command never changes a run or incident other than the one it names', async () => {
     setUp('prod');
     const run = await createPendingRun('prod');
-    const incident = (await world.store.findRun(run))?.incident;
+    const incident = world.store.findRun(run)?.incident;
     await fc.assert(
       fc.asyncProperty(
         id,
@@ -244,8 +244,8 @@ describe('with generated ids and text', () => {
           fc.pre(`r${suffix}` !== run && `i${suffix}` !== incident);
           await world.type('bob', `reject ${prefix}r${suffix}${trailer}${input}`);
           await world.type('alice', `incident resolve ${prefix}i${suffix}${trailer}${input}`);
-          expect((await world.store.findRun(run))?.state).toBe('awaiting-approval');
-          expect((await world.store.findIncident(incident as IncidentId))?.state).not.toBe('resolved');
+          expect(world.store.findRun(run)?.state).toBe('awaiting-approval');
+          expect(world.store.findIncident(incident as IncidentId)?.state).not.toBe('resolved');
         },
       ),
       { numRuns: propertyRuns(150) },
@@ -273,5 +273,5 @@ test('a run can be selected by an id prefix in a command that takes no free text
   setUp('prod');
   const run = await createPendingRun('prod');
   expect(listData(await world.type('alice', `abort ${run.slice(0, 1)}`))).not.toEqual([]);
-  expect((await world.store.findRun(run))?.state).toBe('aborted');
+  expect(world.store.findRun(run)?.state).toBe('aborted');
 });

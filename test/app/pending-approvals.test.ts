@@ -18,7 +18,10 @@ afterEach(() => world.close());
 async function advanceMinutes(minutes: number) {
   world.clock.now += minutes * MINUTE;
   await processPendingApprovals(world.deps);
-  return (await world.store.listTimeline({})).filter(({ actor }) => actor === 'lockstep').map(({ text }) => text);
+  return world.store
+    .listTimeline({})
+    .filter(({ actor }) => actor === 'lockstep')
+    .map(({ text }) => text);
 }
 
 test('approvers get one reminder halfway through the approval timeout, and a notice when it expires', async () => {
@@ -34,7 +37,7 @@ test('approvers get one reminder halfway through the approval timeout, and a not
 
 test('the reminder mentions the approvers, and is dropped once the run has been decided', async () => {
   await advanceMinutes(8);
-  const { sequence } = (await world.store.listTimeline({})).findLast(({ kind }) => kind === 'approval-asked')!;
+  const { sequence } = world.store.listTimeline({}).findLast(({ kind }) => kind === 'approval-asked')!;
   const presenter = createCardRenderer(world.deps);
   const subject = { kind: 'timeline-entry', sequence } as const;
   expect((await presenter.render(subject, 'slack'))?.calls).toEqual(['slack:U2']);
@@ -45,6 +48,6 @@ test('the reminder mentions the approvers, and is dropped once the run has been 
 test('a plan that expires during a command also gets the expiry notice in its thread', async () => {
   world.clock.now += 16 * MINUTE;
   await world.type('alice', 'runs');
-  const { sequence } = (await world.store.listTimeline({ kind: 'expired' }))[0];
-  expect(await world.store.listCards({ kind: 'timeline-entry', sequence })).toHaveLength(1);
+  const { sequence } = world.store.listTimeline({ kind: 'expired' })[0];
+  expect(world.store.listCards({ kind: 'timeline-entry', sequence })).toHaveLength(1);
 });

@@ -121,7 +121,7 @@ export async function openPlaceWorld(cleanup: Cleanup, platform: 'slack' | 'disc
     runs: {
       ...base.deps.runs,
       async resume(request) {
-        const run = (await store.findRun(request.run))!;
+        const run = store.findRun(request.run)!;
         contacted.add(run.cluster);
         return run;
       },

@@ -54,7 +54,7 @@ describe.each(['slack', 'discord'] as const)('three clusters with open runs in o
   let cards = 0;
 
   async function loadRun(cluster: string): Promise<Run> {
-    return (await world.deps.store.listRuns({ cluster: requireClusterName(cluster) }))[0]!;
+    return world.deps.store.listRuns({ cluster: requireClusterName(cluster) })[0]!;
   }
 
   /** Posts a top-level card, and returns its thread. */
@@ -62,14 +62,14 @@ describe.each(['slack', 'discord'] as const)('three clusters with open runs in o
     const id = `card${(cards += 1)}`;
     await world.deps.store.addCard({ id, subject, address, parent: null });
     await world.deliver();
-    return (await world.deps.store.findCard(id))!.externalId!;
+    return world.deps.store.findCard(id)!.externalId!;
   }
 
   const THREADS = {
     run: async (cluster: string) => postCard({ kind: 'run', run: (await loadRun(cluster)).id }),
     status: async (cluster: string) => (await world.type(`status ${cluster}`))[0]!.id,
     async incident(cluster: string) {
-      const [card] = await world.deps.store.listCards({
+      const [card] = world.deps.store.listCards({
         kind: 'incident',
         incident: (await loadRun(cluster)).incident!,
       });
@@ -81,10 +81,10 @@ describe.each(['slack', 'discord'] as const)('three clusters with open runs in o
     const { store } = world.deps;
     return Promise.all(
       names.map(requireClusterName).map(async (cluster) => ({
-        runs: (await store.listRuns({ cluster })).map(({ id, state }) => ({ id, state })),
-        incidents: await store.listIncidents({ cluster }),
-        entries: await store.countTimeline({ cluster }),
-        watch: await store.getMeta(META_KEYS.watchSetting(cluster)),
+        runs: store.listRuns({ cluster }).map(({ id, state }) => ({ id, state })),
+        incidents: store.listIncidents({ cluster }),
+        entries: store.countTimeline({ cluster }),
+        watch: store.getMeta(META_KEYS.watchSetting(cluster)),
         isContacted: world.contacted.has(cluster),
       })),
     );
@@ -183,7 +183,7 @@ describe.each(['slack', 'discord'] as const)('three clusters with open runs in o
     expect(refusal).toContain(run.id);
     expect(refusal).toContain(kind === 'run' ? `belongs to run ${ended.id}` : `resolved incident ${ended.incident}`);
     expect(await ask('wait', thread)).toContain(ended.id);
-    expect((await world.deps.store.findRun(run.id))?.state).toBe('awaiting-approval');
+    expect(world.deps.store.findRun(run.id)?.state).toBe('awaiting-approval');
   });
 
   test('does not select another cluster by its member or by the first word of a reason', async () => {
@@ -324,7 +324,7 @@ describe.each(['slack', 'discord'] as const)('three clusters with open runs in o
   });
 
   test('binds the thread of a notification, and of a status card', async () => {
-    const [entry] = await world.deps.store.listTimeline({ cluster: requireClusterName('prod') });
+    const [entry] = world.deps.store.listTimeline({ cluster: requireClusterName('prod') });
     const notification = await postCard({ kind: 'timeline-entry', sequence: entry!.sequence });
     const [status] = await world.type('status prod');
     for (const thread of [notification, status!.id]) {

@@ -121,7 +121,7 @@ export async function openPrivacyWorld(platform: Chat, stage: RunStage = 'pendin
     // Every probe counts as slow, so that progress cards appear.
     timers: { sleep: async (_ms, signal) => (signal?.aborted === true ? 'aborted' : 'elapsed') },
     reader: createFakeReader(),
-    runs: { ...base.deps.runs, resume: async ({ run }) => (await store.findRun(run))! },
+    runs: { ...base.deps.runs, resume: async ({ run }) => store.findRun(run)! },
     localChecks: async () =>
       clusters.map(({ name }) => ({ id: 'slack-channel', target: name, clusters: [name], state: 'ok', next: null })),
   };
@@ -138,7 +138,7 @@ export async function openPrivacyWorld(platform: Chat, stage: RunStage = 'pendin
 
   const ada = aPerson(`${platform}:ADA`);
   await handle(ada, VAULT_CHANNEL, { kind: 'line', text: 'recover vault' });
-  const [planned] = await store.listRuns({});
+  const [planned] = store.listRuns({});
   if (stage === 'paused') await pauseRun(store, planned!, base.clock.now);
   if (stage === 'expired') base.clock.now = planned!.expiresAt;
   for (const thread of THREADS) await handle(ada, thread, { kind: 'line', text: `runs ${planned!.id}` });
@@ -151,8 +151,8 @@ export async function openPrivacyWorld(platform: Chat, stage: RunStage = 'pendin
     eve: aPerson(`${platform}:EVE`),
     vault,
     lab,
-    run: (await store.findRun(planned!.id))!,
-    incident: (await store.findOpenIncident(vault.name))!,
+    run: store.findRun(planned!.id)!,
+    incident: store.findOpenIncident(vault.name)!,
     errors: base.errors,
     async send(person, origin, body, configured = [vault, lab]) {
       await store.close();

@@ -48,7 +48,7 @@ describe('recover', () => {
     observe(inconclusive, downgradedAll());
     expect(only(await world.type('alice', 'recover prod'), 'plan').strategy).toBe('patch-in-place');
     expect(probes).toBe(2);
-    const kinds = (await world.store.listTimeline({})).map(({ kind, finding }) => finding ?? kind);
+    const kinds = world.store.listTimeline({}).map(({ kind, finding }) => finding ?? kind);
     expect(kinds).not.toContain('plan-refused');
     expect(kinds).not.toContain('probe-incomplete');
   });
@@ -82,7 +82,7 @@ describe('recover', () => {
     const { reasons } = only(await world.type('alice', 'recover prod'), 'refusal');
     expect(reasons.map(({ code }) => code)).toContain('probe-incomplete');
     expect(probes).toBe(6);
-    expect((await world.store.listTimeline({})).filter(({ kind }) => kind === 'plan-refused')).toHaveLength(1);
+    expect(world.store.listTimeline({}).filter(({ kind }) => kind === 'plan-refused')).toHaveLength(1);
   });
 
   test('starts no further probe after 90 s', async () => {

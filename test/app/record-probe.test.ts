@@ -10,7 +10,7 @@ let world: World;
 afterEach(() => world.close());
 
 async function findingEntries(): Promise<readonly string[]> {
-  const entries = await world.store.listTimeline({});
+  const entries = world.store.listTimeline({});
   return entries.filter(({ kind }) => kind.startsWith('finding-')).map(({ kind, finding }) => `${kind} ${finding}`);
 }
 
@@ -28,9 +28,9 @@ test('a finding whose details changed is not recorded again, and is cleared unde
   world.observation = buildObservation({ members: threeMemberSpecs({}) });
   await world.type('alice', 'status');
   expect(await findingEntries()).toContain('finding-cleared stale-counter');
-  const cleared = (await world.store.listTimeline({ kind: 'finding-cleared' })).find(
-    (item) => item.finding === 'stale-counter',
-  );
+  const cleared = world.store
+    .listTimeline({ kind: 'finding-cleared' })
+    .find((item) => item.finding === 'stale-counter');
   expect(cleared).toMatchObject({
     text: 'Cleared: Version skew after a downgrade',
     members: ['m1', 'm2', 'm3'],

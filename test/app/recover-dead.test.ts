@@ -34,7 +34,7 @@ test.each(['m2,m9', 'm2 m33'])(
   async (names) => {
     const problem = only(await world.type('alice', `recover-quorum prod ${names}`), 'problem');
     expect(problem).toMatchObject({ code: 'unknown-member' });
-    expect(await world.store.listRuns({ limit: 1 })).toEqual([]);
+    expect(world.store.listRuns({ limit: 1 })).toEqual([]);
   },
 );
 
@@ -42,7 +42,7 @@ test.each(['recover prod', 'recover prod m2 m3', 'recover prod m2,m3', 'recover 
   '"%s" declares no member dead',
   async (line) => {
     await world.type('alice', line);
-    expect(await world.store.listRuns({ limit: 1 })).toEqual([]);
+    expect(world.store.listRuns({ limit: 1 })).toEqual([]);
   },
 );
 
@@ -55,7 +55,7 @@ test.each([
   'recover-quorum prod m2, m3 --reason fire',
 ])('"%s" declares m2 and m3 dead', async (line) => {
   only(await world.type('alice', line), 'plan');
-  const [run] = await world.store.listRuns({ limit: 1 });
+  const [run] = world.store.listRuns({ limit: 1 });
   expect(run.plan.operation).toMatchObject({ name: 'recover-quorum', members: ['m2', 'm3'] });
 });
 
@@ -63,6 +63,6 @@ test.each(['recover-quorum prod', 'recover-quorum prod ,'])(
   '"%s" never chooses the dead members itself',
   async (line) => {
     only(await world.type('alice', line), 'problem');
-    expect(await world.store.listRuns({ limit: 1 })).toEqual([]);
+    expect(world.store.listRuns({ limit: 1 })).toEqual([]);
   },
 );

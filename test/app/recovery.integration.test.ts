@@ -24,7 +24,7 @@ async function draft(line = 'recover prod'): Promise<RunId> {
 }
 
 async function timelineKinds(): Promise<readonly string[]> {
-  return (await world.store.listTimeline({})).map((entry) => entry.kind);
+  return world.store.listTimeline({}).map((entry) => entry.kind);
 }
 
 describe('recover', () => {
@@ -32,7 +32,7 @@ describe('recover', () => {
     setUp();
     const lines = await world.type('alice', 'recover prod --reason "after the refresh"');
     const plan = only(lines, 'plan');
-    const run = await world.store.findRun(plan.run as RunId);
+    const run = world.store.findRun(plan.run as RunId);
     expect(run).toMatchObject({
       state: 'awaiting-approval',
       requestedBy: 'console:alice',
@@ -49,14 +49,14 @@ describe('recover', () => {
     world.beforeProbe = () => Promise.reject(new Error('unexpected probe'));
     const refusal = only(await world.type('eve', 'recover prod'), 'refusal');
     expect(refusal.reasons[0]?.code).toBe('not-allowed');
-    expect(await world.store.listRuns({})).toEqual([]);
+    expect(world.store.listRuns({})).toEqual([]);
   });
 
   test('shows the plan without creating a run if --dry-run is given', async () => {
     setUp();
     const plan = only(await world.type('alice', 'recover prod --dry-run'), 'plan');
     expect(plan).toMatchObject({ run: null, expiresAt: null });
-    expect(await world.store.listRuns({})).toEqual([]);
+    expect(world.store.listRuns({})).toEqual([]);
   });
 
   test('keeps --to in the command that a dry run suggests, so that the real run gets the same plan', async () => {
@@ -129,7 +129,7 @@ test('a stale run has a button that creates a new plan with the original options
   const plan = only(await world.type('alice', String(card?.message.actions[0]?.n)), 'plan');
   expect(plan).toMatchObject({ strategy: 'stop-patch-start' });
   expect(plan.run).not.toBe(run);
-  expect(await world.store.findRun(plan.run as RunId)).toMatchObject({ reason: 'after the refresh' });
+  expect(world.store.findRun(plan.run as RunId)).toMatchObject({ reason: 'after the refresh' });
 });
 
 test('the incident card reports a successful recovery instead of the result of an earlier probe', async () => {
@@ -221,7 +221,7 @@ describe('approve', () => {
         (line) => line.thread !== null && line.message.summary === 'bob approved the plan to recover the cluster',
       ),
     ).toBe(true);
-    expect(await world.store.findRun(run)).toMatchObject({
+    expect(world.store.findRun(run)).toMatchObject({
       approvals: [{ by: 'console:bob', describedAs: 'console:bob (OS user root)', decision: 'approve' }],
     });
     expect(world.session.runs).toEqual(new Set([run]));
@@ -254,7 +254,7 @@ describe('approve', () => {
     );
     await world.type('carol', 'approve --break-glass "all instances unreachable"');
     expect(world.started).toEqual([run]);
-    const record = await world.store.listTimeline({ run });
+    const record = world.store.listTimeline({ run });
     expect(record.find((entry) => entry.kind === 'approval-given')?.text).toContain('BREAK-GLASS');
   });
 
@@ -264,7 +264,7 @@ describe('approve', () => {
     world.clock.now += 900_000;
     const refusal = only(await world.type('bob', `approve ${run}`), 'refusal');
     expect(refusal).toMatchObject({ reasons: [{ code: 'expired' }], next: '/lxd recover prod' });
-    expect((await world.store.findRun(run))?.state).toBe('expired');
+    expect(world.store.findRun(run)?.state).toBe('expired');
   });
 
   test('refuses --confirm-stop if the plan does not require it', async () => {
@@ -285,7 +285,7 @@ describe('approve', () => {
   test('accepts the same button after the card has been rendered again', async () => {
     setUp();
     const run = await draft();
-    for (const card of await world.store.listCards({ kind: 'run', run })) await world.store.touchCard(card.id);
+    for (const card of world.store.listCards({ kind: 'run', run })) await world.store.touchCard(card.id);
     const lines = await world.type('bob', 'runs', '1');
     expect(lines.length).toBeGreaterThan(0);
     expect(world.started).toEqual([run]);
@@ -316,7 +316,7 @@ describe('reject, abort, wait and runs', () => {
     const run = await draft();
     const lines = await world.type('bob', "reject it's too risky tonight");
     expect(only(lines, 'run')).toMatchObject({ run, state: 'rejected' });
-    expect(formatExplanation(await world.store.findRun(run))).toBe("it's too risky tonight");
+    expect(formatExplanation(world.store.findRun(run))).toBe("it's too risky tonight");
     expect(only(await world.type('bob', `approve ${run}`), 'refusal').reasons[0]?.code).toBe('already-decided');
   });
 

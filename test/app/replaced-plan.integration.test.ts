@@ -26,7 +26,7 @@ test.each(['approve', 'reject'])('"%s" without an id shows both plans and asks f
   expect(refusal.reasons.map(({ text }) => /\br\d{6}\b/.exec(text)?.[0])).toEqual([second, second, first, first]);
   expect(refusal.next).toBe(`${command} ${second}`);
   expect(world.started).toEqual([]);
-  expect((await world.store.findRun(second))?.state).toBe('awaiting-approval');
+  expect(world.store.findRun(second)?.state).toBe('awaiting-approval');
 });
 
 test('a replacement plan can be approved by id, and no id is needed 15 minutes after the previous plan ended', async () => {
@@ -84,5 +84,5 @@ test.each([
   world.clock.now += row.minutes * 60_000;
   const { run } = only(await world.type('alice', 'recover prod'), 'plan');
   await world.type(row.user, row.line);
-  expect((await world.store.findRun(run as RunId))?.state).toBe(row.state);
+  expect(world.store.findRun(run as RunId)?.state).toBe(row.state);
 });

@@ -130,7 +130,7 @@ describe.each(['slack', 'discord'] as const)('the form in %s', (platform) => {
   }
 
   async function load(): Promise<Incident> {
-    return (await deps.store.listIncidents({}))[0]!;
+    return deps.store.listIncidents({})[0]!;
   }
 
   function readFiles(name: RegExp): readonly string[] {
@@ -198,12 +198,12 @@ describe.each(['slack', 'discord'] as const)('the form in %s', (platform) => {
     await openForm('ada');
     await openForm('ben');
     expect(await save('ada', { Summary: 'by Ada', Cause: 'a strip' })).not.toContain('Your text replaced');
-    const { sequence } = (await deps.store.timelineHead())!;
+    const { sequence } = deps.store.timelineHead()!;
     const reply = await save('ben', { Summary: 'by Ben', 'Follow-ups': 'test it' });
     expect(reply.match(/Your text replaced[^"]*/g)).toEqual([
       `Your text replaced the summary that ada wrote, which is kept in entry ${sequence} of the timeline.`,
     ]);
-    expect((await deps.store.findTimelineEntry(sequence))?.text).toContain('by Ada');
+    expect(deps.store.findTimelineEntry(sequence)?.text).toContain('by Ada');
     expect(await load()).toMatchObject({
       summary: 'by Ben',
       writeUp: { cause: 'a strip', followUps: [{ text: 'test it' }] },

@@ -143,7 +143,7 @@ test("every run that starts has a public card in the cluster's channels, whereve
           await send(approvedAt, 'BEN', `approve --no-wait${breakGlass ? ' --break-glass "it burns"' : ''}`);
           for (const run of world.started) {
             started += 1;
-            const cards = await world.store.listCards({ kind: 'run', run });
+            const cards = world.store.listCards({ kind: 'run', run });
             const publicChannels = cards
               .filter(({ address }) => address.user === null)
               .map(({ address }) => address.channel);

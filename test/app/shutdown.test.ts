@@ -68,9 +68,9 @@ test.each(EXAMPLES)('"%s" is answered, and is to be entered again only if it has
   const { world, interrupt, listAnswers } = setUp();
   if (!line.startsWith('incident open')) await world.deps.store.openIncident(anOpenRequest());
   world.beforeProbe = hang;
-  const head = await world.store.timelineHead();
+  const head = world.store.timelineHead();
   await interrupt(line);
-  const hasChanged = (await world.store.timelineHead())?.hash !== head?.hash;
+  const hasChanged = world.store.timelineHead()?.hash !== head?.hash;
   expect(listAnswers().length).toBeGreaterThan(0);
   expect(listAnswers()).not.toContain(UNFINISHED);
   expect(hasChanged && listAnswers().includes(NOT_DONE)).toBe(false);
@@ -80,7 +80,7 @@ test.each(EXAMPLES)('"%s" is answered, and is to be entered again only if it has
 test('a request whose plan is stored is not to be entered again, although it still reads a log', async () => {
   const { world, interrupt, listAnswers } = setUp();
   await interrupt('recover prod');
-  expect(await world.store.listRuns({})).toMatchObject([{ state: 'awaiting-approval' }]);
+  expect(world.store.listRuns({})).toMatchObject([{ state: 'awaiting-approval' }]);
   expect(listAnswers()).toEqual([expect.stringContaining('awaiting approval')]);
 });
 
@@ -88,7 +88,7 @@ test('an approval that waits for its run is confirmed, and does not hold up the 
   const { world, interrupt, listAnswers } = setUp();
   await world.type('alice', 'recover prod');
   await interrupt('approve');
-  expect(await world.store.listRuns({})).toMatchObject([{ state: 'approved' }]);
+  expect(world.store.listRuns({})).toMatchObject([{ state: 'approved' }]);
   expect(listAnswers()).toEqual([expect.stringContaining('Approved')]);
 });
 
@@ -116,7 +116,7 @@ test.each<Inbound['body']>([
   await send(body);
   // The text of a form is returned to its author.
   expect(listAnswers()).toEqual(body.kind === 'form' ? [NOT_DONE, expect.stringContaining('not saved')] : [NOT_DONE]);
-  expect(await world.store.timelineHead()).toBeNull();
+  expect(world.store.timelineHead()).toBeNull();
 });
 
 test('an event that was handled before the shutdown is not refused when it is delivered again', async () => {

@@ -100,7 +100,7 @@ test.each([
     world.observation = { ...observation, startedAt: world.clock.now, endedAt: world.clock.now };
     watched = await watchOnce(world.deps, cluster, { on: true, mutedUntil: null, by: null }, watched);
   }
-  expect(await world.store.listIncidents({})).toHaveLength(incidents);
-  const alerts = await world.store.listTimeline({ kind: 'watch-said' });
+  expect(world.store.listIncidents({})).toHaveLength(incidents);
+  const alerts = world.store.listTimeline({ kind: 'watch-said' });
   expect(alerts).toMatchObject([{ text: expect.stringContaining('m2 is overloaded or slow') }]);
 });

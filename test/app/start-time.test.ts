@@ -42,7 +42,7 @@ test('the card shows the start time before and after approval, and how to cancel
   expect(refusal.reasons[0]?.text).toContain('is scheduled for Tue 24 Nov 01:00 UTC');
   expect(refusal.next).toContain(`/lxd abort ${run}`);
   await world.type('alice', 'abort');
-  expect(await world.store.findRun(run as RunId)).toMatchObject({ state: 'aborted', startedAt: null });
+  expect(world.store.findRun(run as RunId)).toMatchObject({ state: 'aborted', startedAt: null });
 });
 
 test("the card shows the start in the window's own zone too", async () => {
@@ -61,7 +61,7 @@ test('a scheduled run does not block immediate work, or the advice for it', asyn
   expect(only(await world.type('alice', 'abort'), 'refusal').reasons).toMatchObject([
     { code: 'ambiguous-run', text: expect.stringMatching(/on prod \(recovery, approved, scheduled for .*02:00/) },
   ]);
-  expect(await world.store.findRun(scheduled.run as RunId)).toMatchObject({ state: 'approved' });
+  expect(world.store.findRun(scheduled.run as RunId)).toMatchObject({ state: 'approved' });
 });
 
 test('a start time outside the maintenance window is refused when the run is requested', async () => {
@@ -76,7 +76,7 @@ test('a start time outside the maintenance window is refused when the run is req
     },
   ]);
   expect(refusal.next).toContain('--at window');
-  expect(await world.store.listRuns({})).toEqual([]);
+  expect(world.store.listRuns({})).toEqual([]);
 });
 
 test.each([
@@ -123,7 +123,7 @@ test.each([
 ])('--at "%s" is refused instead of being partly parsed', async (typed) => {
   setUp();
   expect(only(await world.type('alice', `recover prod --at "${typed}"`), 'problem').code).toBe('bad-argument');
-  expect(await world.store.listRuns({})).toEqual([]);
+  expect(world.store.listRuns({})).toEqual([]);
 });
 
 test('--at window skips a week in which the change to daylight saving time removes the window', async () => {
@@ -136,5 +136,5 @@ test('a start time that passes during the probe is refused, and no run is create
   setUp();
   world.beforeProbe = async () => void (world.clock.now += 90_000);
   expect(only(await world.type('alice', 'recover prod --at 1m'), 'problem').code).toBe('bad-argument');
-  expect(await world.store.listRuns({})).toEqual([]);
+  expect(world.store.listRuns({})).toEqual([]);
 });

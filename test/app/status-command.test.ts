@@ -95,13 +95,13 @@ describe('status', () => {
   test('records each finding once when it appears and once when it clears', async () => {
     world = createWorld({ observation: downgradedAll() });
     await world.type('viewer', 'status prod', 'status prod');
-    const appeared = await world.store.listTimeline({});
+    const appeared = world.store.listTimeline({});
     expect(new Set(appeared.map((entry) => entry.kind))).toEqual(new Set(['finding-appeared', 'member-state']));
     expect(new Set(appeared.map((entry) => entry.text)).size).toBe(appeared.length);
     world.observation = healthy;
     const lines = await world.type('viewer', 'status prod --since 1h');
     expect(only(lines, 'status').findings[0]?.kind).toBe('in-step');
-    const since = (await world.store.listTimeline({})).slice(appeared.length);
+    const since = world.store.listTimeline({}).slice(appeared.length);
     const found = appeared.filter(({ kind }) => kind === 'finding-appeared');
     const states = since.filter(({ kind }) => kind === 'member-state');
     const kinds = since.filter(({ kind }) => kind !== 'member-state').map((entry) => entry.kind);
@@ -191,7 +191,7 @@ describe('what to do next', () => {
   test('after explain is the paused run, and the cluster is not called healthy', async () => {
     world = createWorld({ observation: downgradedAll(), text });
     await world.type('alice', 'recover prod');
-    const [{ id: run }] = await world.store.listRuns({});
+    const [{ id: run }] = world.store.listRuns({});
     await world.type('bob', 'approve');
     for (const [from, to] of [
       ['approved', 'running'],
@@ -225,7 +225,7 @@ describe('what to do next', () => {
     await world.type('alice', 'incident open prod slow', 'status prod');
     expect(await read('alice', 'incident ack')).not.toContain('[1]');
     await world.type('alice', '1');
-    expect(await world.store.listIncidents({})).toMatchObject([{ state: 'acknowledged' }]);
+    expect(world.store.listIncidents({})).toMatchObject([{ state: 'acknowledged' }]);
   });
 
   test('can be pasted with the prefix that Discord shows', async () => {

@@ -6,7 +6,7 @@ import { expect, test } from 'vitest';
 import { findRecommendation } from '../../src/app/run/recommendation.ts';
 import { loadRunStart } from '../../src/engine/admission/start-record.ts';
 
-const storeWith = (text) => ({ getMeta: async () => text });
+const storeWith = (text) => ({ getMeta: () => text });
 const baseline = {
   targets: [{ member: 'm1', rowId: 1, extensions: 387, schema: 73 }],
   databaseSchema: 73,
@@ -27,12 +27,12 @@ const START = JSON.stringify({
 });
 
 test('the stored start state of a run is read back unchanged', async () => {
-  expect(await loadRunStart(storeWith(START), { id: 'r1' })).toEqual(JSON.parse(START));
+  expect(loadRunStart(storeWith(START), { id: 'r1' })).toEqual(JSON.parse(START));
 });
 
 test('a start state without the newer fields still opens', async () => {
   const stored = { baseline, heartbeats: {}, pids: {} };
-  expect(await loadRunStart(storeWith(JSON.stringify(stored)), { id: 'r1' })).toEqual({
+  expect(loadRunStart(storeWith(JSON.stringify(stored)), { id: 'r1' })).toEqual({
     ...stored,
     stops: { online: [], impaired: [] },
     bootIds: {},
@@ -50,12 +50,12 @@ test.each([START.slice(0, -1), START.replace('387', '"387"'), START.replace('"in
 test.each(['{', 'null', '{"recommended":true}'])(
   'a stored recommendation of %s is treated as missing',
   async (text) => {
-    expect(await findRecommendation(storeWith(text), 'r1')).toEqual({ recommended: false, alternatives: [] });
+    expect(findRecommendation(storeWith(text), 'r1')).toEqual({ recommended: false, alternatives: [] });
   },
 );
 
 test('a strategy from a newer Lockstep version is omitted from the alternatives', async () => {
   const [known, unknown] = ['rollback', 'later'].map((strategy) => ({ strategy, possible: false, why: 'No.' }));
   const text = JSON.stringify({ recommended: true, alternatives: [unknown, known] });
-  expect(await findRecommendation(storeWith(text), 'r1')).toEqual({ recommended: true, alternatives: [known] });
+  expect(findRecommendation(storeWith(text), 'r1')).toEqual({ recommended: true, alternatives: [known] });
 });

@@ -59,7 +59,7 @@ test('the plan shows who holds the lock and for how long, what that run planned 
   expect(card).toContain('left behind: a backup on m1, m2, m3.');
   expect(card).toContain('restore cluster.healing_threshold to 300 s');
   expect(card).toContain('it stops before its next step');
-  expect((await world.store.findRun(run as never))?.plan.takesOver).toMatchObject([{ run: 'r999zzz' }]);
+  expect(world.store.findRun(run as never)?.plan.takesOver).toMatchObject([{ run: 'r999zzz' }]);
 });
 
 test('a takeover requires a break-glass approval with a reason, regardless of the strategy', async () => {
@@ -76,7 +76,7 @@ test('a takeover requires a break-glass approval with a reason, regardless of th
 test('--take-over plans a normal recovery if the cluster is not locked', async () => {
   setUp(downgradedAll());
   const { run } = only(await world.type('alice', 'recover prod --take-over'), 'plan');
-  expect((await world.store.findRun(run as never))?.plan.takesOver).toBeUndefined();
+  expect(world.store.findRun(run as never)?.plan.takesOver).toBeUndefined();
   await world.type('bob', 'approve');
   expect(world.started).toEqual([run]);
 });

@@ -116,7 +116,7 @@ test.each([
   };
   await chats.type(platform, 'incident open prod "no member answers"');
   await chats.type(platform, line);
-  const [{ sequence, incident }] = (await chats.store.listTimeline({})).filter(({ text }) => text.includes(SECRET));
+  const [{ sequence, incident }] = chats.store.listTimeline({}).filter(({ text }) => text.includes(SECRET));
   await chats.type(platform, 'incident resolve "cable replaced"');
   await exportAll(incident);
   expect(chats.search('slack').length).toBeGreaterThan(5);
@@ -138,7 +138,7 @@ test.each([
   expect([...chats.search('slack'), ...chats.search('discord')]).toEqual([]);
   expect(chats.events.map(({ event }) => event)).toContain('incident.reopened');
   expect(JSON.stringify(chats.events)).not.toContain(SECRET);
-  expect(await chats.store.pendingCards()).toBe(0);
+  expect(chats.store.pendingCards()).toBe(0);
   expect(chats.servers.flatMap(({ world }) => world.violations.filter(({ kind }) => kind !== 'rate'))).toEqual([]);
 });
 
@@ -148,7 +148,7 @@ describe('in a console', () => {
     cleanup.push(() => world.close());
     const { incident } = only(await world.type('alice', 'incident open prod "no member answers"'), 'incident');
     await world.type('alice', `incident note ${NOTE}`);
-    return { world, incident, sequence: (await world.store.timelineHead()).sequence };
+    return { world, incident, sequence: world.store.timelineHead().sequence };
   }
 
   function readExport({ exports }, format: string): string {
@@ -180,7 +180,7 @@ describe('in a console', () => {
     expect(only(await world.type('alice', `incident note --corrects ${sequence}`), 'incident')).toMatchObject({
       incident,
     });
-    expect(await world.store.findTimelineEntry(sequence)).toMatchObject({ text: '[taken back]' });
+    expect(world.store.findTimelineEntry(sequence)).toMatchObject({ text: '[taken back]' });
     expect(only(await world.type('alice', `incident note --corrects ${sequence}`), 'problem').text).toContain(
       'already been taken back',
     );
@@ -189,7 +189,7 @@ describe('in a console', () => {
   test('a viewer takes back nothing', async () => {
     const { world, sequence } = await addNote();
     only(await world.type('eve', `incident note --corrects ${sequence}`), 'refusal');
-    expect(await world.store.findTimelineEntry(sequence)).toMatchObject({ text: NOTE });
+    expect(world.store.findTimelineEntry(sequence)).toMatchObject({ text: NOTE });
   });
 
   test('a quoted chat message outside any incident loses its text and its link', async () => {
@@ -197,16 +197,16 @@ describe('in a console', () => {
     await world.type('alice', 'incident resolve');
     const quote = { incident: null, evidence: NOTE, author: 'ben', link: 'https://chat.example/1', text: 'Added.' };
     const [{ sequence }] = await world.store.appendTimeline(
-      [{ ...(await world.store.findTimelineEntry(first)), ...quote }],
+      [{ ...world.store.findTimelineEntry(first), ...quote }],
       world.clock.now,
     );
     await world.type('alice', `incident note --corrects ${sequence}`);
-    expect(JSON.stringify(await world.store.findTimelineEntry(sequence))).not.toMatch(/marmalade|chat\.example/);
+    expect(JSON.stringify(world.store.findTimelineEntry(sequence))).not.toMatch(/marmalade|chat\.example/);
   });
 
   test('a text of the report is taken back once it is replaced, and no other save has a copy', async () => {
     const { world, incident, sequence } = await addNote();
-    const listExposed = async () => (await world.store.listTimeline({})).filter(({ text }) => text.includes(SECRET));
+    const listExposed = async () => world.store.listTimeline({}).filter(({ text }) => text.includes(SECRET));
     await world.type('alice', `incident note --corrects ${sequence}`, `incident title ${NOTE}`);
     await world.type('alice', `incident report --follow-up "${NOTE}"`, 'incident report --follow-up other --cause x');
     const exposed = await listExposed();

@@ -26,8 +26,8 @@ test('the thread has one line per event, with names, and ends with the report', 
 
   const run = await stage.work();
   const posted = [];
-  for (const entry of await stage.store.listTimeline({ run: run.id })) {
-    const cards = await stage.store.listCards({ kind: 'timeline-entry', sequence: entry.sequence });
+  for (const entry of stage.store.listTimeline({ run: run.id })) {
+    const cards = stage.store.listCards({ kind: 'timeline-entry', sequence: entry.sequence });
     posted.push(...cards.map(() => entry.kind));
   }
   expect(posted).toEqual(['approval-refused', 'run-ended']);

@@ -21,8 +21,8 @@ beforeAll(async () => {
     observation: downgradedAll(),
     store: (store) => ({
       ...store,
-      async listTimeline(query) {
-        const found = await store.listTimeline(query);
+      listTimeline(query) {
+        const found = store.listTimeline(query);
         queries.push(query);
         rows += found.length;
         return found;

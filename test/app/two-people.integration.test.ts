@@ -135,7 +135,7 @@ describe('through the commands', () => {
         await world.session.settle(detached);
         return printed.slice(from).join(' ').replaceAll(/\s+/g, ' ');
       },
-      findRunId: async () => (await world.store.findActiveRun(clusters[0].name))?.id,
+      findRunId: async () => world.store.findActiveRun(clusters[0].name)?.id,
     };
   }
 

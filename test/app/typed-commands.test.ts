@@ -21,7 +21,7 @@ function setUp(observation: ClusterObservation = downgradedAll()): void {
 }
 
 async function listKinds(): Promise<readonly string[]> {
-  const kinds = (await world.store.listTimeline({})).map(({ kind }) => kind);
+  const kinds = world.store.listTimeline({}).map(({ kind }) => kind);
   return kinds.filter((kind) => kind !== 'finding-appeared' && kind !== 'member-state');
 }
 
@@ -32,7 +32,7 @@ describe('a pending run', () => {
       setUp();
       await world.type('alice', 'recover prod');
       expect(['problem', 'refusal']).toContain(listData(await world.type('bob', line)).at(-1)?.kind);
-      expect(await world.store.listRuns({})).toMatchObject([{ state: 'awaiting-approval' }]);
+      expect(world.store.listRuns({})).toMatchObject([{ state: 'awaiting-approval' }]);
     },
   );
 
@@ -46,7 +46,7 @@ describe('a pending run', () => {
   test('is listed by its cluster and shown as the last run', async () => {
     setUp();
     const { run } = only(await world.type('alice', 'recover prod --reason API is down'), 'plan');
-    expect(await world.store.listRuns({})).toMatchObject([{ reason: 'API is down' }]);
+    expect(world.store.listRuns({})).toMatchObject([{ reason: 'API is down' }]);
     expect(only(await world.type('bob', 'runs prod'), 'runs').runs).toHaveLength(1);
     expect(only(await world.type('bob', 'runs lab'), 'runs').runs).toEqual([]);
     expect(only(await world.type('bob', 'runs last'), 'run').run).toBe(run);
@@ -99,16 +99,16 @@ describe('the severity of an incident', () => {
     await world.type('alice', 'incident open prod slow', 'incident open prod down --severity critical');
     const [reply] = await world.type('alice', 'incident open prod fine --severity minor');
     expect(reply?.message.summary).toContain('stays critical');
-    expect(await world.store.listIncidents({})).toMatchObject([{ severity: 'critical' }]);
+    expect(world.store.listIncidents({})).toMatchObject([{ severity: 'critical' }]);
   });
 
   test('can be corrected after it was resolved, while another incident is open', async () => {
     setUp();
     await world.type('alice', 'incident open prod first', 'incident close');
-    const [first] = await world.store.listIncidents({});
+    const [first] = world.store.listIncidents({});
     world.clock.now += HOUR;
     await world.type('alice', 'incident open prod second', `incident severity ${first?.id} minor`);
-    expect(await world.store.listIncidents({})).toMatchObject([
+    expect(world.store.listIncidents({})).toMatchObject([
       { state: 'open', severity: 'major' },
       { state: 'resolved', severity: 'minor' },
     ]);

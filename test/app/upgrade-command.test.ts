@@ -76,7 +76,7 @@ test('stages the newest revision of the channel on every member and requests app
   expect(summaries(lines)[0]).toBe('prod: staging LXD 5.21.3, 0 of 3 members done');
   const plan = only(lines, 'plan');
   expect(plan.strategy).toBe('upgrade');
-  expect(await world.store.findRun(plan.run as RunId)).toMatchObject({ reason: 'monthly update', incident: null });
+  expect(world.store.findRun(plan.run as RunId)).toMatchObject({ reason: 'monthly update', incident: null });
   expect(removed).toBe(0);
 });
 
@@ -159,7 +159,7 @@ test('reports a member that lacks disk space for the snap, and keeps the files o
     { code: 'disk-low', text: expect.stringMatching(/^m2 .*\/var\/lib\/snapd.* 200 MB more/) as string },
   ]);
   expect(refusal.next).toContain('disk space on m2');
-  expect([removed, await world.store.listRuns({})]).toEqual([0, []]);
+  expect([removed, world.store.listRuns({})]).toEqual([0, []]);
   world.clock.now += 31 * 60_000;
   await cleanUpStagedFiles(world.deps);
   expect(removed).toBe(1);
@@ -222,7 +222,7 @@ test('a dry run shows the target and channel without downloading or storing anyt
     hold: false,
     members: ['m1', 'm2', 'm3'].map((name) => ({ name, revision: '38700', download: true })),
   });
-  expect([staged, removed, await world.store.listRuns({})]).toEqual([[], 0, []]);
+  expect([staged, removed, world.store.listRuns({})]).toEqual([[], 0, []]);
 });
 
 test.each([
@@ -238,7 +238,7 @@ test.each([
 test('holds refreshes if the target is not the head of the channel, and says so on the card', async () => {
   updates = { m1: anAvailableUpdate('5.21.4'), m2: anAvailableUpdate('5.21.4'), m3: anAvailableUpdate('5.21.4') };
   const lines = await world.type('alice', 'upgrade prod --to 32455');
-  expect((await world.store.findRun(only(lines, 'plan').run)).plan.upgrade).toMatchObject({ hold: true });
+  expect(world.store.findRun(only(lines, 'plan').run).plan.upgrade).toMatchObject({ hold: true });
   expect(JSON.stringify(lines)).toMatch(/5\.21\/stable(, in cohort)?, refreshes held/);
 });
 
@@ -249,7 +249,7 @@ test('a change to an older release is called a downgrade', async () => {
   expect(await read('upgrade prod --to 5.21.3 --dry-run')).toContain('dry run of the downgrade to LXD 5.21.3');
   expect(await read('upgrade prod --to 5.21.3')).toContain('approval needed to downgrade the cluster to LXD 5.21.3');
   expect(JSON.stringify(await world.type('alice', 'status prod'))).toContain('Downgrade run');
-  const [run] = await world.store.listRuns({});
+  const [run] = world.store.listRuns({});
   expect((['running', 'succeeded', 'aborted'] as const).map((state) => formatRunHeadline({ ...run, state }))).toEqual([
     expect.stringMatching(/^downgrading the cluster to LXD 5\.21\.3, /),
     'downgraded to LXD 5.21.3',
@@ -266,13 +266,13 @@ describe('aborting staging', () => {
     };
     const lines = await world.type('alice', 'upgrade prod');
     expect(summaries(lines).some((summary) => summary.includes('download was aborted by'))).toBe(true);
-    expect([wasAborted, removed, await world.store.listRuns({})]).toEqual([true, 1, []]);
+    expect([wasAborted, removed, world.store.listRuns({})]).toEqual([true, 1, []]);
   });
 
   test('is not allowed for a viewer', async () => {
     downloading = () => world.type('vera', 'abort --staging prod');
     await world.type('alice', 'upgrade prod');
-    expect(await world.store.listRuns({})).toHaveLength(1);
+    expect(world.store.listRuns({})).toHaveLength(1);
   });
 
   test('is refused if no staging is in progress', async () => {

@@ -184,7 +184,7 @@ function fakeRuns(world: () => World): RunControl {
     },
     settled: (run) => world().store.findRun(run),
     async resume({ run }) {
-      const found = await world().store.findRun(run);
+      const found = world().store.findRun(run);
       if (found === null) throw new Error('no such run');
       return found;
     },

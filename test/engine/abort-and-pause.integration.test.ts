@@ -145,7 +145,7 @@ describe('a failed step', () => {
     expect(run.state).toBe('paused');
     expect(fixture.world.member('m1').patch).toBe(false);
     expect(formatExplanation(run)).not.toContain('No patch file');
-    const notes = (await fixture.store.listTimeline({ run: RUN })).map(({ text }) => text);
+    const notes = fixture.store.listTimeline({ run: RUN }).map(({ text }) => text);
     expect(notes).toContain('No patch file of run rtest01 remains on m1.');
   });
 });
@@ -196,7 +196,7 @@ describe('verification', () => {
     const run = await fixture.runner.start(RUN);
     expect(run.state).toBe('paused');
     expect(formatExplanation(run)).toContain(text);
-    expect((await fixture.store.listTimeline({ run: RUN })).some(({ kind }) => kind === 'verify-failed')).toBe(true);
+    expect(fixture.store.listTimeline({ run: RUN }).some(({ kind }) => kind === 'verify-failed')).toBe(true);
   });
 
   test('reports permanent failures and omits checks that only needed more time', async () => {

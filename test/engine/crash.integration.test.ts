@@ -195,7 +195,7 @@ describe('a manual resume', () => {
       fixture.runner.resume({ ...request, by: 'alice' }),
     ]);
     expect((await fixture.runner.settled(RUN))?.state).toBe('succeeded');
-    const entries = await fixture.store.listTimeline({ run: RUN });
+    const entries = fixture.store.listTimeline({ run: RUN });
     expect(entries.filter(({ kind }) => kind === 'run-resumed')).toHaveLength(1);
   });
 

@@ -34,7 +34,7 @@ test("updates the dead member's row through the live members, verifies only thos
     ['m2', 387, 'serving'],
     ['m3', 387, 'stopped'],
   ]);
-  const end = (await store.listTimeline({ run: RUN })).find(({ kind }) => kind === 'run-ended');
+  const end = store.listTimeline({ run: RUN }).find(({ kind }) => kind === 'run-ended');
   expect(end?.text).toContain('2 of 3 members are ready with consistent versions (m3 is excluded)');
   expect(end?.text).toContain('use the remove command');
 });

@@ -28,19 +28,19 @@ describe('a run on crash-looping members', () => {
     ]);
     expect(world.members.map(({ daemon, row }) => [daemon, row])).toEqual(Array(3).fill(['serving', 387]));
     expect(run.steps.every(({ state, attempts }) => state === 'done' && attempts === 1)).toBe(true);
-    expect(verifyChain(await store.listTimeline({})).kind).toBe('intact');
+    expect(verifyChain(store.listTimeline({})).kind).toBe('intact');
   });
 
   test("records each event in the timeline and posts each step to the run's console", async () => {
     const { runner, store } = await createEngineFixture();
     await runner.start(RUN);
-    const entries = await store.listTimeline({ run: RUN });
+    const entries = store.listTimeline({ run: RUN });
     expect(new Set(entries.map(({ kind }) => kind))).toEqual(
       new Set(['run-started', 'step-started', 'step-done', 'verified', 'run-ended']),
     );
     const posted = [];
     for (const entry of entries) {
-      const cards = await store.listCards({ kind: 'timeline-entry', sequence: entry.sequence });
+      const cards = store.listCards({ kind: 'timeline-entry', sequence: entry.sequence });
       if (cards.length > 0) posted.push(`${entry.kind}: ${cards.map(({ parent }) => parent).join()}`);
     }
     expect(posted).toEqual(Array<string>(5).fill('step-done: card'));

@@ -34,7 +34,7 @@ describe('automatic healing', () => {
     expect(world.healingS).toBe(300);
     // Healing is restored only after verification has waited for heartbeats, not as soon as the members are ready.
     expect(readyAt - run.startedAt!).toBeGreaterThanOrEqual(10_000);
-    expect((await store.listTimeline({ run: RUN })).filter(({ kind }) => kind === 'verified')).toHaveLength(1);
+    expect(store.listTimeline({ run: RUN }).filter(({ kind }) => kind === 'verified')).toHaveLength(1);
   });
 
   test('is disabled by the patch if no member is online, and is still restored', async () => {

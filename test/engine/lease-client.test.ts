@@ -48,7 +48,7 @@ function createClientWithResponses(answers: Readonly<Record<string, readonly Exe
   return { markers: createLeaseClient({ transport, clock, timers, installation: 'bbbb' }), asked };
 }
 
-const claim = { cluster, members, run, by: 'console:alice', needMs: 60_000, findEndedRun: async () => null };
+const claim = { cluster, members, run, by: 'console:alice', needMs: 60_000, findEndedRun: () => null };
 
 test('holds the lease when all members are locked, and lists the locks that it took over', async () => {
   const sooner = scriptResult('acquire-lock status=done how=taken-over now=1000 until=1900', 0);
@@ -83,7 +83,7 @@ test('replaces a lock of this installation only if its run is known to have ende
   const active = createClientWithResponses({ m1: [ownLock, acquired], m2: [acquired], m3: [acquired] });
   expect((await active.markers.acquire(claim)).kind).toBe('refused');
   const finished = createClientWithResponses({ m1: [ownLock, acquired], m2: [acquired], m3: [acquired] });
-  const isOver = async (id: string) => (id === 'r000007' ? requireRunId(id) : null);
+  const isOver = (id: string) => (id === 'r000007' ? requireRunId(id) : null);
   expect((await finished.markers.acquire({ ...claim, findEndedRun: isOver })).kind).toBe('held');
 });
 

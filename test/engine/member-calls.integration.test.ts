@@ -219,8 +219,8 @@ describe('a run that was approved for other code', () => {
       run && { ...run, compiled: run.compiled.map((step) => ({ ...step, text: stored(step.text) })) };
     const store = {
       ...fixture.store,
-      findRun: async (id) => restamp(await fixture.store.findRun(id)),
-      listRuns: async (query) => (await fixture.store.listRuns(query)).map(restamp),
+      findRun: (id) => restamp(fixture.store.findRun(id)),
+      listRuns: (query) => fixture.store.listRuns(query).map(restamp),
     };
     fixture.world.sent.length = 0;
     return { runner: fixture.restart({ store, codeVersion: '0.3.0' }), fixture };

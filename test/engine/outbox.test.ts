@@ -54,7 +54,7 @@ async function createOutboxFixture(
     edit: (address, id, rendered) => answer('edit', address.thread, rendered, id.slice(2)),
   };
   const plain = async (subject: CardSubject): Promise<RenderedMessage> => {
-    const run = subject.kind === 'run' ? await store.findRun(subject.run) : null;
+    const run = subject.kind === 'run' ? store.findRun(subject.run) : null;
     const done = run?.steps.map(({ state }) => state).join(' ') ?? 'line';
     return {
       message: { summary: `${run?.state ?? 'entry'}: ${done}`, tone: 'info', blocks: [], actions: [] },
@@ -96,7 +96,7 @@ describe('the outbox', () => {
       ['post', 'awaiting-approval: pending pending'],
       ['edit', 'running: pending pending'],
     ]);
-    expect(await fixture.store.pendingCards()).toBe(0);
+    expect(fixture.store.pendingCards()).toBe(0);
   });
 
   test('coalesces several changes into one edit and respects the minimum edit interval', async () => {
@@ -125,7 +125,7 @@ describe('the outbox', () => {
       await fixture.store.recordOutcome({ ...intent(member), state: 'done', note, output: null, exitCode: 0 });
     await fixture.outbox.idle();
     expect(fixture.calls.at(-1)).toMatchObject({ at: at + delayMs, text: 'running: done done' });
-    expect(formatRunHeadline(await fixture.store.findRun(RUN_A)).includes('LXD is back')).toBe(delayMs === 0);
+    expect(formatRunHeadline(fixture.store.findRun(RUN_A)).includes('LXD is back')).toBe(delayMs === 0);
   });
 
   test('delivers the outcome of a run immediately', async () => {
@@ -210,7 +210,7 @@ describe('the outbox', () => {
     fixture.answers.push(BLOCKED, BLOCKED, BLOCKED);
     await fixture.outbox.idle();
     expect(fixture.calls).toHaveLength(1);
-    await vi.waitFor(async () => expect(await fixture.store.pendingCards()).toBe(0));
+    await vi.waitFor(async () => expect(fixture.store.pendingCards()).toBe(0));
     const gaps = fixture.calls.slice(1).map(({ at }, index) => at - fixture.calls[index]!.at);
     expect(gaps).toEqual([5_000, 10_000, 20_000]);
   });
@@ -236,7 +236,7 @@ describe('the outbox', () => {
     await fixture.outbox.idle();
     await fixture.store.touchCard(`card-of-${RUN_A}`);
     await fixture.outbox.idle();
-    await vi.waitFor(async () => expect(await fixture.store.pendingCards()).toBe(0));
+    await vi.waitFor(async () => expect(fixture.store.pendingCards()).toBe(0));
     expect(fixture.calls.map(({ at }) => at)).toEqual([0, 0, 0, 0]);
   });
 
@@ -247,7 +247,7 @@ describe('the outbox', () => {
     await startRun(fixture);
     await fixture.outbox.idle();
     expect(fixture.calls.map(({ verb }) => verb)).toEqual(['post', 'edit', 'post']);
-    expect(await fixture.store.findCard(`card-of-${RUN_A}`)).toMatchObject({
+    expect(fixture.store.findCard(`card-of-${RUN_A}`)).toMatchObject({
       externalId: 'x-new',
       deliveredRevision: 3,
     });
@@ -294,7 +294,7 @@ describe('the outbox', () => {
     fixture.answers.push({ kind: 'gone', reason: 'channel_not_found' });
     await fixture.outbox.idle();
     expect(fixture.calls).toHaveLength(1);
-    expect(await fixture.store.pendingCards()).toBe(0);
+    expect(fixture.store.pendingCards()).toBe(0);
   });
 
   test('retries a card when its renderer throws', async () => {
@@ -326,8 +326,8 @@ describe('the outbox', () => {
 
     for (const write of writes) write.mockRestore();
     await outbox.idle();
-    expect([calls.length, await store.pendingCards()]).toEqual([3, 0]);
-    expect((await store.findCard('reply'))?.externalId).toBe('x-reply');
+    expect([calls.length, store.pendingCards()]).toEqual([3, 0]);
+    expect(store.findCard('reply')?.externalId).toBe('x-reply');
   });
 
   test('leaves cards pending for a platform that this process is not connected to', async () => {
@@ -336,7 +336,7 @@ describe('the outbox', () => {
     await fixture.store.addCard({ id: 'other', subject: { kind: 'run', run: RUN_A }, address, parent: null });
     await fixture.outbox.idle();
     expect(fixture.calls).toHaveLength(1);
-    expect((await fixture.store.findCard('other'))?.deliveredRevision).toBe(0);
+    expect(fixture.store.findCard('other')?.deliveredRevision).toBe(0);
   });
 
   test('leaves cards pending for the next process after it is stopped', async () => {
@@ -347,6 +347,6 @@ describe('the outbox', () => {
     fixture.outbox.kick();
     await fixture.outbox.idle();
     expect(fixture.calls).toHaveLength(1);
-    expect(await fixture.store.pendingCards()).toBe(1);
+    expect(fixture.store.pendingCards()).toBe(1);
   });
 });

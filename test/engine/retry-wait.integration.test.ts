@@ -19,7 +19,7 @@ test.each([
   expect(run.state, formatExplanation(run)).toBe('succeeded');
   const retried = run.steps.filter(({ attempts }) => attempts > 1);
   expect(retried.map(({ id, member }) => `${id.replace(/^\d+-/, '')}@${member}`)).toEqual(['await-ready@m2']);
-  expect((await fixture.store.listTimeline({ run: RUN })).map(({ text }) => text)).toContain(
+  expect(fixture.store.listTimeline({ run: RUN }).map(({ text }) => text)).toContain(
     'LXD on m2 may have failed before the cluster database was corrected. Waiting for it again.',
   );
 });

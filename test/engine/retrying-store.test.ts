@@ -10,7 +10,7 @@ test.each([
   const events: string[] = [];
   const locked = new StoreError({ code: 'data-busy', text: 'locked', next: null });
   const store = createRetryingStore(
-    { getMeta: () => (now < lockedMs ? Promise.reject(locked) : Promise.resolve(null)) },
+    { setMeta: () => (now < lockedMs ? Promise.reject(locked) : Promise.resolve(null)) },
     {
       clock: { nowMs: () => now },
       timers: { sleep: async (ms) => void (now += ms) },
@@ -20,7 +20,7 @@ test.each([
       onRecovered: () => events.push('recovered'),
     },
   );
-  await store.getMeta('key').then(
+  await store.setMeta('key', 'value').then(
     () => events.push('resolved'),
     () => events.push('rejected'),
   );

@@ -79,9 +79,7 @@ describe('a rollback', () => {
     expect((await fixture.run()).state).toBe('aborted');
     expect((await fixture.restart().reconcile())[0]?.state).toBe('succeeded');
     expect((await fixture.run()).state).toBe('rolled-back');
-    const ends = (await fixture.store.listTimeline({ run: RUN })).filter(({ text }) =>
-      text.includes('was rolled back'),
-    );
+    const ends = fixture.store.listTimeline({ run: RUN }).filter(({ text }) => text.includes('was rolled back'));
     expect(ends).toHaveLength(1);
   });
 });

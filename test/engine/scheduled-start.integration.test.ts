@@ -28,7 +28,7 @@ async function waitForEnd(fixture: EngineFixture) {
 }
 
 async function listReminders(fixture: EngineFixture): Promise<readonly (readonly [number, string])[]> {
-  const entries = await fixture.store.listTimeline({ run: RUN, kind: 'note' });
+  const entries = fixture.store.listTimeline({ run: RUN, kind: 'note' });
   return entries.map(({ happenedAt, text }) => [STARTS_AT - happenedAt, text] as const);
 }
 

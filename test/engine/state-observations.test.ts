@@ -27,7 +27,7 @@ async function probeAndRecord({ world, store, time }: EngineFixture): Promise<vo
 
 /** Returns the member's state changes as `state seconds`, counted from the first probe, such as `crash-looping 0`. */
 async function listStateChanges({ store }: EngineFixture, member: string, startMs: number): Promise<readonly string[]> {
-  const [lane] = buildSwimlanes(aSubject(await store.listTimeline({}), { members: [member] }));
+  const [lane] = buildSwimlanes(aSubject(store.listTimeline({}), { members: [member] }));
   return (lane?.segments ?? []).map(({ state, from }) => `${state} ${(from - startMs) / 1000}`);
 }
 
@@ -51,7 +51,7 @@ test('an outage ends when the run sees the member ready, with or without a later
   const { fixture, startMs, before } = await playRecovery();
   expect(before).toEqual(['crash-looping 0', 'serving 12']);
   expect(await listStateChanges(fixture, 'm2', startMs)).toEqual(before);
-  const stateEntries = await fixture.store.listTimeline({ kind: 'member-state' });
+  const stateEntries = fixture.store.listTimeline({ kind: 'member-state' });
   expect(stateEntries.slice(3).map(({ text, happenedAt }) => [text, happenedAt - startMs])).toEqual(
     ['m1', 'm2', 'm3'].map((name) => [`${name} is online.`, 12_000]),
   );
@@ -66,7 +66,7 @@ test('a probe records the earlier state again if the run observed a different st
     'serving 12',
     `crash-looping ${at}`,
   ]);
-  const last = (await fixture.store.listTimeline({ kind: 'member-state' })).findLast(({ member }) => member === 'm2');
+  const last = fixture.store.listTimeline({ kind: 'member-state' }).findLast(({ member }) => member === 'm2');
   expect(last).toMatchObject({ state: 'crash-looping', since: startMs + 12_000 });
 });
 

@@ -9,7 +9,7 @@ test.each([
   const { world, runner, store } = await createEngineFixture();
   world.injectFault('write-patch', 'm1', { kind: 'exit', code: 5, stderr });
   await runner.start(RUN);
-  const stored = JSON.stringify([await store.findRun(RUN), await store.listTimeline({ run: RUN })]);
+  const stored = JSON.stringify([store.findRun(RUN), store.listTimeline({ run: RUN })]);
   expect(stored).toContain('password=[redacted] was refused');
   expect(stored).not.toContain('hunter2');
 });

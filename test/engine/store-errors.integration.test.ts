@@ -25,11 +25,11 @@ function createFailingStore(fixture: EngineFixture, code: 'data-busy' | 'data-fu
     get(target, name) {
       const value: unknown = Reflect.get(target, name);
       if (typeof value !== 'function') return value;
-      return async (...args: readonly unknown[]): Promise<unknown> => {
+      return (...args: readonly unknown[]): unknown => {
         const now = fixture.time.clock.nowMs();
         if (name === 'recordOutcome') since ??= now;
         if (since !== null && now - since < forMs && WRITES.has(String(name))) {
-          throw new StoreError({ code, text: 'Held.', next: 'Wait.' });
+          return Promise.reject(new StoreError({ code, text: 'Held.', next: 'Wait.' }));
         }
         return Reflect.apply(value, target, args);
       };

@@ -97,7 +97,7 @@ test.for<[string, ExecOutcome]>([
   expect(await run()).toMatchObject({ state: 'paused' });
   expect(listWrittenChunks()).toBe('000');
   expect(listCleanups()).toEqual([]);
-  const stored = JSON.stringify([await run(), await store.listTimeline({ run: RUN })]);
+  const stored = JSON.stringify([await run(), store.listTimeline({ run: RUN })]);
   expect(stored).toContain('copying failed on m1');
   expect(stored).not.toContain('SECRET');
 

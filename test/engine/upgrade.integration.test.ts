@@ -195,7 +195,7 @@ test('the card of an upgrade that was aborted halfway shows both commands', asyn
 
 test('after a crash before cleanup, the next process cleans up without waiting for the step timeout', async () => {
   const fixture = await createUpgradeFixture();
-  const { steps } = (await fixture.store.findRun(RUN))!;
+  const { steps } = fixture.store.findRun(RUN)!;
   await fixture.startAndCrashAt('after-intent', steps.findIndex(({ id }) => id.endsWith('tidy-upgrade')) + 1);
   const killedAt = fixture.time.clock.nowMs();
   const [run] = await fixture.restart().reconcile();

@@ -76,9 +76,7 @@ test('recommends a follow-up run if the nodes table is correct but the members r
   const fixture = await createFixtureFor(arrangeManuallyPatched, 'sql-live');
   const ended = await fixture.runner.start(RUN);
   expect(ended.state, formatExplanation(ended)).toBe('succeeded');
-  const outcomeText = (await fixture.store.listTimeline({ run: RUN })).findLast(
-    ({ kind }) => kind === 'run-ended',
-  )?.text;
+  const outcomeText = fixture.store.listTimeline({ run: RUN }).findLast(({ kind }) => kind === 'run-ended')?.text;
   expect(outcomeText).toContain('not healthy yet. Version skew');
   expect(outcomeText).toMatch(/\/lxd recover prod\.$/);
 });

@@ -41,7 +41,7 @@ async function setUp(statuses: number[] = []) {
 
 test('skips a reminder that is outdated', async () => {
   const { received, append, start } = await setUp();
-  const outbox = await start({ isOutdatedReminder: async ({ says }) => says?.[0].code === 'reminder' });
+  const outbox = await start({ isOutdatedReminder: ({ says }) => says?.[0].code === 'reminder' });
   await append('watch-said', { says: [{ code: 'reminder' }] });
   await append('incident-resolved');
   await outbox.idle();

@@ -27,7 +27,7 @@ function setUp() {
   const shared = createSharedProber({
     prober,
     clock: { nowMs: () => world.now },
-    loadRunChangeTime: () => Promise.resolve(world.runSince),
+    loadRunChangeTime: () => world.runSince,
   });
   return { asked, world, shared };
 }

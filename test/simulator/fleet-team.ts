@@ -103,7 +103,7 @@ export async function openTeam(...specs) {
       return messages.slice(from);
     },
     /** Oldest first. */
-    listIncidents: async (cluster = 'prod') => (await fleet.store.listIncidents({ cluster })).toReversed(),
+    listIncidents: async (cluster = 'prod') => fleet.store.listIncidents({ cluster }).toReversed(),
     /** Returns the report of an incident or a run without its escapes. */
     async readReport({ id }, format = 'md'): Promise<string> {
       const posted = await send('Ada', { kind: 'line', text: `timeline ${id} --format ${format}` });

@@ -76,7 +76,7 @@ test('announces a newer revision in the channel once, even across a restart', as
     });
     await running.outboxIdle();
     // An available update is announced without opening an incident.
-    expect(await deps.store.listIncidents({})).toEqual([]);
+    expect(deps.store.listIncidents({})).toEqual([]);
     await running.stop();
     return countStoreQueries() - before;
   }

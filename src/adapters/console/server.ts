@@ -33,7 +33,7 @@ export interface ConsoleHost {
   readonly handle: HandleInbound;
   /** Resolves with the run once this process has stopped executing it. */
   settled(run: RunId): Promise<Run | null>;
-  findRun(run: RunId): Promise<Run | null>;
+  findRun(run: RunId): Run | null;
   /** Resolves when all pending console cards have been delivered. */
   outboxIdle(): Promise<void>;
   memberNames(): MemberNames;

@@ -1,9 +1,9 @@
 /** A read-only store without records, for a data directory that has no readable database. It loads no SQLite driver. */
 import type { Store } from '../../ports/store.ts';
 
-const findNothing = (): Promise<null> => Promise.resolve(null);
-const listNothing = (): Promise<readonly never[]> => Promise.resolve([]);
-const countNothing = (): Promise<number> => Promise.resolve(0);
+const findNothing = (): null => null;
+const listNothing = (): readonly never[] => [];
+const countNothing = (): number => 0;
 const rejectWrite = (): Promise<never> => Promise.reject(new Error('read-only store'));
 
 export const EMPTY_STORE: Store = {
@@ -21,7 +21,6 @@ export const EMPTY_STORE: Store = {
   getMeta: findNothing,
   listRuns: listNothing,
   listRunSummaries: listNothing,
-  expireRuns: listNothing,
   listIncidents: listNothing,
   listIncidentIds: listNothing,
   listTimeline: listNothing,
@@ -30,6 +29,7 @@ export const EMPTY_STORE: Store = {
   countTimeline: countNothing,
   pendingCards: countNothing,
 
+  expireRuns: () => Promise.resolve([]),
   draftRun: rejectWrite,
   decide: rejectWrite,
   changeState: rejectWrite,

@@ -97,15 +97,15 @@ function assembleStore(connection: Connection, clock: Pick<Clock, 'nowMs'>): Sto
     ...store,
     isReadOnly: true,
     expireRuns: () => Promise.resolve([]),
-    async findRun(id) {
-      const run = await store.findRun(id);
+    findRun(id) {
+      const run = store.findRun(id);
       return run === null ? null : withExpiry(run);
     },
-    async listRuns(query) {
-      const runs = (await store.listRuns(query)).map(withExpiry);
+    listRuns(query) {
+      const runs = store.listRuns(query).map(withExpiry);
       return runs.filter(({ state }) => query.states?.includes(state) ?? true);
     },
-    listRunSummaries: async (query) => (await store.listRunSummaries(query)).map(withExpiry),
+    listRunSummaries: (query) => store.listRunSummaries(query).map(withExpiry),
     close() {
       connection.close();
       return Promise.resolve();

@@ -45,8 +45,8 @@ import { type ChainHead, findHead, insertEntries, countEntries, listShownEntries
 
 /** `headFile` is omitted for a database whose head is not saved after each commit, such as a copy. */
 export function createStoreMethods(connection: Connection, headFile?: HeadFile): Omit<Store, 'close'> {
-  // These are asynchronous, so that errors become rejections and are never thrown synchronously.
-  const read = <T>(work: () => T): Promise<T> => retryWhileBusy(() => connection.read(work));
+  // With a write-ahead log, another process's lock does not block a read.
+  const read = <T>(work: () => T): T => connection.read(work);
   const commit = <T>(work: () => T): Promise<T> => retryWhileBusy(() => connection.commit(work));
   /**
    * Commits `work`, then saves the timeline's head (its newest entry) to `timeline-head.json`. `getHead` derives the

@@ -85,7 +85,7 @@ export function toAcceptButton(cluster: string, id: string): Omit<CommandButton,
 }
 
 /** Returns the command of a token, or null if the token is of another type or its signature is invalid. */
-export async function loadTokenCommand({ store, tokenKey }: TokenDeps, token: string): Promise<string | null> {
+export function loadTokenCommand({ store, tokenKey }: TokenDeps, token: string): string | null {
   if (token.startsWith(STORED_PREFIX)) return store.getMeta(META_KEYS.buttonCommand(token.slice(STORED_PREFIX.length)));
   const [, signature, line] = /^do:([\w-]+):(.+)$/s.exec(token) ?? [];
   return line !== undefined && signature === signCommand(tokenKey, line) ? line : null;

@@ -33,7 +33,7 @@ interface RunButtonMatch {
 /** `text` is the user's input if the button prompts for text. */
 export async function handleButtonClick(ctx: CommandContext, token: string, text: string | null): Promise<void> {
   await expireOverdueRuns(ctx);
-  const match = await findRunButton(ctx, token);
+  const match = findRunButton(ctx, token);
   if (match === null) return handleIncidentButton(ctx, token, text);
   const { run, action } = match;
   if (match.used) {
@@ -47,13 +47,13 @@ export async function handleButtonClick(ctx: CommandContext, token: string, text
   await dispatchRunButton(limited, run, action, hashToken(token), text);
 }
 
-async function findRunButton(ctx: CommandContext, token: string): Promise<RunButtonMatch | null> {
-  const stored = await ctx.deps.store.findAction(hashToken(token));
-  const storedRun = stored === null ? null : await findVisibleRun(ctx, stored.run);
+function findRunButton(ctx: CommandContext, token: string): RunButtonMatch | null {
+  const stored = ctx.deps.store.findAction(hashToken(token));
+  const storedRun = stored === null ? null : findVisibleRun(ctx, stored.run);
   if (stored !== null && storedRun !== null)
     return { run: storedRun, action: stored, used: stored.consumedAt !== null };
   for (const loadRuns of [listRecentRuns, listAllVisibleRuns]) {
-    for (const run of await loadRuns(ctx)) {
+    for (const run of loadRuns(ctx)) {
       const action = findButtonAction(ctx.deps.tokenKey, run, token);
       if (action !== undefined) return { run, action, used: false };
     }
@@ -64,7 +64,7 @@ async function findRunButton(ctx: CommandContext, token: string): Promise<RunBut
 /** Handles a token that belongs to no run. If no incident shows its button either, the user is told so. */
 async function handleIncidentButton(ctx: CommandContext, token: string, text: string | null): Promise<void> {
   for (const loadIncidents of [listCurrentIncidents, listVisibleIncidents]) {
-    for (const incident of await loadIncidents(ctx)) {
+    for (const incident of loadIncidents(ctx)) {
       const button = findIncidentButton(ctx.deps.tokenKey, incident, token);
       if (button === undefined) continue;
       const limited = limitReplies(ctx, [requireCluster(ctx.deps, incident.cluster)]);

@@ -15,19 +15,19 @@ export function listTargetNames({ values }: ParsedLine): readonly string[] {
   return TARGET_PARAMS.map((name) => values[name]).filter((value) => typeof value === 'string');
 }
 
-export async function findNamedSubject(deps: AppDeps, name: string): Promise<ThreadSubject | null> {
+export function findNamedSubject(deps: AppDeps, name: string): ThreadSubject | null {
   return findCluster(deps, name) === undefined ? findSubjectById(deps.store, name) : { cluster: name };
 }
 
 /** Lists every cluster that the command's replies can be about. */
-export async function listTargetClusters(ctx: CommandContext, line: ParsedLine): Promise<readonly ClusterConfig[]> {
+export function listTargetClusters(ctx: CommandContext, line: ParsedLine): readonly ClusterConfig[] {
   const visible = visibleClusters(ctx.person, ctx.deps.clusters);
   // `help` lists the user's clusters in any thread.
   if (line.command.role === null) return visible;
   const names = listTargetNames(line);
   if (names.length === 0)
     return isReadOnlyCommand(line.command, line.values) ? selectClusters(ctx, null) : listLocalClusters(ctx);
-  const subjects = await Promise.all(names.map((name) => findNamedSubject(ctx.deps, name)));
+  const subjects = names.map((name) => findNamedSubject(ctx.deps, name));
   // Only the handler resolves a member's name, the start of an ID, or `last`.
   if (subjects.includes(null)) return visible;
   return visible.filter(({ name }) => subjects.some((subject) => subject?.cluster === name));

@@ -45,7 +45,7 @@ export async function bindThreads(
   const { deps, address, place } = ctx;
   if (address.platform === 'console' || place.kind === 'thread') return ctx;
   const [name] = listTargetNames(line);
-  const named = name === undefined ? null : await findNamedSubject(deps, name);
+  const named = name === undefined ? null : findNamedSubject(deps, name);
   if (address.thread === null) return withBoundReplies(ctx, named);
   if (named === null || place === NO_IMPLIED_CLUSTER) return ctx;
   if (startsThread === true) await saveThreadSubject(deps, address, address.thread, named);

@@ -41,21 +41,22 @@ export function createChatApi(deps: ChatApiDeps, commands: readonly Command[], h
       if (param === undefined) return [];
       const { address } = request;
       const person = address === undefined ? request.person : { ...request.person, channel: address.channel };
-      const all = await listChoices(deps, commands, param.type, { ...request, person });
+      const all = listChoices(deps, commands, param.type, { ...request, person });
       return rankChoices(all, request.typed).slice(0, MAX_CHOICES);
     },
-    loadForm: ({ person, address, token }) => loadReportForm(deps, { ...person, channel: address.channel }, token),
+    loadForm: async ({ person, address, token }) =>
+      loadReportForm(deps, { ...person, channel: address.channel }, token),
     checkForm: checkReportForm,
-    home: (person) => renderHome(deps, person),
+    home: async (person) => renderHome(deps, person),
   };
 }
 
-async function listChoices(
+function listChoices(
   deps: ChatApiDeps,
   commands: readonly Command[],
   type: ParamType,
   request: SuggestRequest,
-): Promise<readonly Choice[]> {
+): readonly Choice[] {
   switch (type.kind) {
     case 'cluster':
       return clusterChoicesWithDefault(deps, request);
@@ -88,13 +89,10 @@ function clusterChoices(deps: ChatApiDeps, person: Person): readonly Choice[] {
 }
 
 /** The default comes first, so that the limit on choices never drops it. */
-async function clusterChoicesWithDefault(
-  deps: ChatApiDeps,
-  { person, address }: SuggestRequest,
-): Promise<readonly Choice[]> {
+function clusterChoicesWithDefault(deps: ChatApiDeps, { person, address }: SuggestRequest): readonly Choice[] {
   const all = clusterChoices(deps, person);
   if (address === undefined) return all;
-  const place = await resolvePlace(deps, address);
+  const place = resolvePlace(deps, address);
   const [implied, other] = all.filter(({ value }) => includesCluster(place, value));
   if (implied === undefined || other !== undefined) return all;
   return [{ ...implied, isDefault: true }, ...all.filter((each) => each !== implied)];
@@ -110,25 +108,23 @@ function memberChoices(deps: ChatApiDeps, person: Person, typed: string): readon
   );
 }
 
-async function runChoices(deps: ChatApiDeps, person: Person): Promise<readonly Choice[]> {
+function runChoices(deps: ChatApiDeps, person: Person): readonly Choice[] {
   const visible = new Set(visibleClusters(person, deps.clusters).map(({ name }) => name));
-  const runs = await deps.store.listRuns({ limit: MAX_RUNS });
+  const runs = deps.store.listRuns({ limit: MAX_RUNS });
   return runs
     .filter(({ cluster }) => visible.has(cluster))
     .map(({ id, cluster, strategy, state }) => choice(id, `${cluster}, ${strategy}, ${state}`));
 }
 
-async function incidentChoices(deps: ChatApiDeps, person: Person): Promise<readonly Choice[]> {
-  const open = await listVisibleIncidents({ deps, person }, { states: UNRESOLVED_STATES });
-  const resolved = await listVisibleIncidents(
-    { deps, person },
-    { states: ['resolved'], limit: MAX_RESOLVED_INCIDENTS },
-  );
+function incidentChoices(deps: ChatApiDeps, person: Person): readonly Choice[] {
+  const open = listVisibleIncidents({ deps, person }, { states: UNRESOLVED_STATES });
+  const resolved = listVisibleIncidents({ deps, person }, { states: ['resolved'], limit: MAX_RESOLVED_INCIDENTS });
   return [...open, ...resolved].map(({ id, cluster, state, title }) => choice(id, `${cluster}, ${state}: ${title}`));
 }
 
-async function timelineChoices(deps: ChatApiDeps, person: Person): Promise<readonly Choice[]> {
-  const [incidents, runs] = await Promise.all([incidentChoices(deps, person), runChoices(deps, person)]);
+function timelineChoices(deps: ChatApiDeps, person: Person): readonly Choice[] {
+  const incidents = incidentChoices(deps, person);
+  const runs = runChoices(deps, person);
   return [...clusterChoices(deps, person), ...incidents, ...runs];
 }
 
@@ -159,20 +155,16 @@ function rankChoices(all: readonly Choice[], typed: string): readonly Choice[] {
     .map(({ each }) => each);
 }
 
-async function renderHome(deps: ChatApiDeps, person: Person): Promise<Message> {
+function renderHome(deps: ChatApiDeps, person: Person): Message {
   const clusters = visibleClusters(person, deps.clusters);
   const visible = new Set(clusters.map(({ name }) => name));
-  const [incidents, runs, states] = await Promise.all([
-    listVisibleIncidents({ deps, person }, { states: UNRESOLVED_STATES }),
-    deps.store.listRuns({ states: ['awaiting-approval', 'running', 'paused'] }),
-    Promise.all(
-      clusters.map(async ({ name, description }) => {
-        const { record, members } = await loadRecord(deps.store, name);
-        const titles = [...listProblemTitles(record), ...(record.allClear === null ? [] : [record.allClear])];
-        return { name, description, memory: members, titles };
-      }),
-    ),
-  ]);
+  const incidents = listVisibleIncidents({ deps, person }, { states: UNRESOLVED_STATES });
+  const runs = deps.store.listRuns({ states: ['awaiting-approval', 'running', 'paused'] });
+  const states = clusters.map(({ name, description }) => {
+    const { record, members } = loadRecord(deps.store, name);
+    const titles = [...listProblemTitles(record), ...(record.allClear === null ? [] : [record.allClear])];
+    return { name, description, memory: members, titles };
+  });
   const now = deps.clock.nowMs();
   const shown = runs.filter(
     (run) => visible.has(run.cluster) && (run.state !== 'awaiting-approval' || run.expiresAt > now),

@@ -144,7 +144,7 @@ async function dispatchEvent(
   { commands, rateLimiter, shutdown }: Dispatcher,
   received: Inbound,
 ): Promise<Dispatched | null> {
-  const inbound = await expandCommandButton(base.deps, received);
+  const inbound = expandCommandButton(base.deps, received);
   const claim = await claimDelivery(base.deps, inbound);
   if (claim === 'seen') return { kind: 'duplicate', background: false };
   if (shutdown.begun.aborted) return null;
@@ -153,7 +153,7 @@ async function dispatchEvent(
     await replyWithProblem(base, tooLong);
     return HANDLED;
   }
-  const ctx = { ...base, place: await resolveInboundPlace(base, inbound) };
+  const ctx = { ...base, place: resolveInboundPlace(base, inbound) };
   if (claim !== 'new') {
     await handleWithFullDisk(ctx, commands, inbound, claim);
     return HANDLED;
@@ -182,20 +182,17 @@ function findReportText(body: Inbound['body']): string | null {
   return body.kind === 'fields' ? findReportTextInFields(body.command, body.fields) : null;
 }
 
-async function resolveInboundPlace(
-  { deps, address }: CommandContext,
-  { body, isChannelUnknown }: Inbound,
-): Promise<Place> {
+function resolveInboundPlace({ deps, address }: CommandContext, { body, isChannelUnknown }: Inbound): Place {
   if (isChannelUnknown === true && deps.clusters.length > 1) return NO_IMPLIED_CLUSTER;
   const notedMessage = body.kind === 'note' ? body.note.messageId : undefined;
   return resolvePlace(deps, { ...address, thread: address.thread ?? notedMessage ?? null });
 }
 
 /** Converts a click on a command button into that command, as if the user had typed it. */
-async function expandCommandButton(deps: AppDeps, inbound: Inbound): Promise<Inbound> {
+function expandCommandButton(deps: AppDeps, inbound: Inbound): Inbound {
   const { body } = inbound;
   if (body.kind !== 'press') return inbound;
-  const text = await loadTokenCommand(deps, body.token);
+  const text = loadTokenCommand(deps, body.token);
   return text === null ? inbound : { ...inbound, body: { kind: 'line', text, reason: body.text } };
 }
 
@@ -277,7 +274,7 @@ async function handleCommand(ctx: CommandContext, parsed: ParseResult, inbound: 
   const reason = inbound.body.kind === 'line' ? inbound.body.reason : null;
   const prepared = await prepareValues(ctx, command, reason ? { ...values, reason } : values);
   const place = findThreadRefusal(ctx) === null ? ctx.place : UNAVAILABLE_THREAD;
-  const limited = limitReplies({ ...ctx, place }, await listTargetClusters(ctx, parsed.value));
+  const limited = limitReplies({ ...ctx, place }, listTargetClusters(ctx, parsed.value));
   await command.run(
     { ...(await bindThreads(limited, parsed.value, inbound)), mentioned: listMentioned(ctx, values) },
     prepared,

@@ -53,23 +53,20 @@ const DIGEST_LENGTH = 12;
 const STATE = /^(\w+):(\d+):([\da-f]{12}(?::[\da-f]{12}){3})$/;
 
 /** Returns null unless the token is that of an Edit report button, and the user may edit that report. */
-export async function loadReportForm(
+export function loadReportForm(
   deps: ExportDeps & Pick<AppDeps, 'tokenKey'>,
   person: Person,
   token: string,
-): Promise<TextForm | null> {
+): TextForm | null {
   // An edit that comes after this is one that the form may not show.
-  const head = await deps.store.timelineHead();
-  const line = await loadTokenCommand(deps, token);
-  const ids = await listVisibleIncidentIds({ deps, person });
-  const incident = await findVisibleIncident(
-    { deps, person },
-    ids.find((id) => formatEditReportLine(id) === line) ?? null,
-  );
+  const head = deps.store.timelineHead();
+  const line = loadTokenCommand(deps, token);
+  const ids = listVisibleIncidentIds({ deps, person });
+  const incident = findVisibleIncident({ deps, person }, ids.find((id) => formatEditReportLine(id) === line) ?? null);
   const cluster = findCluster(deps, incident?.cluster ?? '');
   if (incident === null || cluster === undefined) return null;
   if (findRoleRefusal(person, 'operate', cluster) !== null) return null;
-  const texts = toWriteUpText(await loadWriteUp(deps, incident));
+  const texts = toWriteUpText(loadWriteUp(deps, incident));
   const inputs = WRITE_UP_FIELDS.map((field) => buildInput(field, normalizeField(field, texts[field])));
   const state = [incident.id, head?.sequence ?? 0, ...inputs.map(({ value }) => computeDigest(value))].join(':');
   return { title: REPORT_FORM.title(incident.id), state, inputs };
@@ -116,7 +113,7 @@ export async function submitReportForm(ctx: CommandContext, submission: TextForm
   const parsed = parseSubmission(submission);
   // Names are looked up first, so that the incident is current when it is saved.
   const texts = await prepareTexts(ctx, parsed?.changed ?? {});
-  const incident = await findVisibleIncident(ctx, parsed?.incident ?? null);
+  const incident = findVisibleIncident(ctx, parsed?.incident ?? null);
   if (parsed === null || incident === null) {
     const next = unprefixedCommand('incident list');
     return replyWithProblem(ctx, { code: 'unknown-incident', text: REPORT_FORM.expired(), next });

@@ -41,7 +41,7 @@ export async function addChatNote(ctx: CommandContext, note: ChatNote): Promise<
       next: unprefixedCommand('incident note <description>'),
     });
   }
-  const target = await findNoteTarget(ctx);
+  const target = findNoteTarget(ctx);
   if (target === null) {
     return replyWithProblem(ctx, {
       code: 'bad-argument',
@@ -101,11 +101,11 @@ interface NoteTarget {
  * Finds what the message belongs to: the incident or run of its thread, otherwise the channel's cluster, otherwise the
  * only visible cluster.
  */
-async function findNoteTarget(ctx: CommandContext): Promise<NoteTarget | null> {
+function findNoteTarget(ctx: CommandContext): NoteTarget | null {
   const cluster = findImpliedCluster(ctx);
   if (cluster === undefined) return null;
   const { run, incident } = ctx.place;
   if (run !== null || incident !== null) return { cluster, run, incident };
-  const open = await ctx.deps.store.findOpenIncident(cluster.name);
+  const open = ctx.deps.store.findOpenIncident(cluster.name);
   return { cluster, run: null, incident: open?.id ?? null };
 }

@@ -73,17 +73,17 @@ function listClusterNames({ deps, person }: Viewer): readonly ClusterName[] {
 }
 
 /** Newest first. */
-export function listVisibleIncidents(viewer: Viewer, query: IncidentQuery = {}): Promise<readonly Incident[]> {
+export function listVisibleIncidents(viewer: Viewer, query: IncidentQuery = {}): readonly Incident[] {
   return viewer.deps.store.listIncidents({ ...query, clusters: listClusterNames(viewer) });
 }
 
-export function listVisibleIncidentIds(viewer: Viewer): Promise<readonly IncidentId[]> {
+export function listVisibleIncidentIds(viewer: Viewer): readonly IncidentId[] {
   return viewer.deps.store.listIncidentIds(listClusterNames(viewer));
 }
 
-export async function findVisibleIncident(viewer: Viewer, id: string | null): Promise<Incident | null> {
+export function findVisibleIncident(viewer: Viewer, id: string | null): Incident | null {
   const isId = id !== null && INCIDENT_ID_PATTERN.test(id);
-  const incident = isId ? await viewer.deps.store.findIncident(requireIncidentId(id)) : null;
+  const incident = isId ? viewer.deps.store.findIncident(requireIncidentId(id)) : null;
   return incident !== null && listClusterNames(viewer).includes(incident.cluster) ? incident : null;
 }
 
@@ -91,35 +91,29 @@ export async function findVisibleIncident(viewer: Viewer, id: string | null): Pr
  * Lists the incidents that a command without an ID can mean, newest first: the unresolved ones, each cluster's newest
  * resolved one, and that of the command's place.
  */
-export async function listCurrentIncidents(ctx: CommandContext): Promise<readonly Incident[]> {
-  const resolved = await Promise.all(
-    listClusterNames(ctx).map((cluster) => ctx.deps.store.listIncidents({ cluster, states: ['resolved'], limit: 1 })),
+export function listCurrentIncidents(ctx: CommandContext): readonly Incident[] {
+  const resolved = listClusterNames(ctx).map((cluster) =>
+    ctx.deps.store.listIncidents({ cluster, states: ['resolved'], limit: 1 }),
   );
-  const current = [...(await listVisibleIncidents(ctx, { states: UNRESOLVED_STATES })), ...resolved.flat()];
-  const own = await findVisibleIncident(ctx, ctx.place.incident);
+  const current = [...listVisibleIncidents(ctx, { states: UNRESOLVED_STATES }), ...resolved.flat()];
+  const own = findVisibleIncident(ctx, ctx.place.incident);
   const isListed = own === null || current.some(({ id }) => id === own.id);
   return (isListed ? current : [...current, own]).toSorted((a, b) => b.opened.at - a.opened.at);
 }
 
-export async function chooseIncident(
-  ctx: CommandContext,
-  selector: IncidentSelector,
-): Promise<Result<Incident, RenderedMessage>> {
+export function chooseIncident(ctx: CommandContext, selector: IncidentSelector): Result<Incident, RenderedMessage> {
   if (selector.id !== null) {
-    const exact = await findVisibleIncident(ctx, selector.id);
+    const exact = findVisibleIncident(ctx, selector.id);
     return exact === null ? findByPrefix(ctx, selector.id, selector.command) : ok(exact);
   }
-  const all = await listCurrentIncidents(ctx);
-  return chooseAmong(ctx, selector.cluster === null ? await withoutFollowers(ctx, all) : all, selector);
+  const all = listCurrentIncidents(ctx);
+  return chooseAmong(ctx, selector.cluster === null ? withoutFollowers(ctx, all) : all, selector);
 }
 
 /** Where the card of a shared outage is, it stands for the incidents of its other clusters. */
-async function withoutFollowers(
-  { deps, place }: CommandContext,
-  all: readonly Incident[],
-): Promise<readonly Incident[]> {
+function withoutFollowers({ deps, place }: CommandContext, all: readonly Incident[]): readonly Incident[] {
   const open = new Set<string>(all.filter(({ state }) => state !== 'resolved').map(({ cluster }) => cluster));
-  const shown = (await loadSharedOutages(deps.store)).filter(
+  const shown = loadSharedOutages(deps.store).filter(
     ({ lead, returnedAt }) => returnedAt === null && open.has(lead) && includesCluster(place, lead),
   );
   const followers = new Set(shown.flatMap(({ lead, clusters }) => clusters.filter((name) => name !== lead)));
@@ -139,23 +133,23 @@ export interface IncidentAndText {
  * cluster or a run, no unrelated incident is selected. A note may still start with another cluster's name, as in
  * `incident note lab is slow, too`.
  */
-export async function chooseIncidentWithText(
+export function chooseIncidentWithText(
   ctx: CommandContext,
   selector: IncidentSelector,
-): Promise<Result<IncidentAndText, RenderedMessage>> {
+): Result<IncidentAndText, RenderedMessage> {
   const { freeText = null } = selector;
   if (selector.id !== null || selector.cluster !== null || freeText === null) {
-    const chosen = await chooseIncident(ctx, selector);
+    const chosen = chooseIncident(ctx, selector);
     const isImplied = selector.id === null && selector.cluster === null;
     return chosen.ok ? ok({ incident: chosen.value, freeText, isImplied }) : chosen;
   }
-  const ids = await listVisibleIncidentIds(ctx);
+  const ids = listVisibleIncidentIds(ctx);
   const first = parseLeadingId('incident', freeText, ids);
-  const named = first?.kind === 'id' ? await findVisibleIncident(ctx, first.id) : null;
+  const named = first?.kind === 'id' ? findVisibleIncident(ctx, first.id) : null;
   if (first?.kind === 'id' && named !== null) return ok({ incident: named, freeText: first.rest });
   if (first?.kind === 'unknown') return err(unknownIncidentError(first.typed, first.near, selector.command));
-  const current = await listCurrentIncidents(ctx);
-  const implied = chooseAmong(ctx, await withoutFollowers(ctx, current), selector);
+  const current = listCurrentIncidents(ctx);
+  const implied = chooseAmong(ctx, withoutFollowers(ctx, current), selector);
   const isNote = selector.command === 'incident note';
   const other = isNote
     ? undefined
@@ -163,7 +157,7 @@ export async function chooseIncidentWithText(
   if (other !== undefined) return err(mentionedIncidentError(ids, other, selector));
   const scope = parseScope(ctx, freeText, isNote);
   if (scope === null) return implied.ok ? acceptUnlessMistyped(ctx, selector, implied.value, freeText) : implied;
-  const candidates = scope.isRun ? await listVisibleIncidents(ctx) : current;
+  const candidates = scope.isRun ? listVisibleIncidents(ctx) : current;
   const scoped = chooseAmong(ctx, candidates.filter(scope.includes), { ...selector, of: scope.name });
   if (selector.command === 'incident lead' || scope.rest === null) return withText(scoped, scope.rest);
   const quoted = /^["“](.+)["”]$/s.exec(scope.rest)?.[1];
@@ -310,11 +304,9 @@ function findImpliedIncident(ctx: CommandContext, all: readonly Incident[]): Inc
   return all.find((each) => each.state !== 'resolved' && each.cluster === cluster?.name);
 }
 
-async function findByPrefix(viewer: Viewer, id: string, command: string): Promise<Result<Incident, RenderedMessage>> {
-  const ids = await listVisibleIncidentIds(viewer);
-  const found = await Promise.all(
-    ids.filter((each) => each.startsWith(id)).map((each) => viewer.deps.store.findIncident(each)),
-  );
+function findByPrefix(viewer: Viewer, id: string, command: string): Result<Incident, RenderedMessage> {
+  const ids = listVisibleIncidentIds(viewer);
+  const found = ids.filter((each) => each.startsWith(id)).map((each) => viewer.deps.store.findIncident(each));
   const matching = found.filter((incident) => incident !== null);
   const [first] = matching;
   if (first !== undefined && matching.length === 1) return ok(first);

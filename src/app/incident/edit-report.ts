@@ -36,14 +36,14 @@ import { findRoleRefusal } from '../context/role-checks.ts';
 import { buildEditReportActions } from './incident-actions.ts';
 import { loadIncidentSubject, type ExportDeps } from './timeline-export.ts';
 
-export async function loadWriteUp(deps: ExportDeps, incident: Incident): Promise<WriteUp> {
-  return buildWriteUp(await loadIncidentSubject(deps, incident), incident);
+export function loadWriteUp(deps: ExportDeps, incident: Incident): WriteUp {
+  return buildWriteUp(loadIncidentSubject(deps, incident), incident);
 }
 
 export async function showReport(ctx: CommandContext, incident: Incident): Promise<void> {
   const { deps, person } = ctx;
   const mayEdit = findRoleRefusal(person, 'operate', requireCluster(deps, incident.cluster)) === null;
-  const texts = toWriteUpText(await loadWriteUp(deps, incident));
+  const texts = toWriteUpText(loadWriteUp(deps, incident));
   const message = reportTextMessage(
     incident,
     texts,
@@ -89,11 +89,11 @@ export function listLengthErrors(texts: Partial<WriteUpText>): Readonly<Record<s
 /** The caller has asked `refuseReportEdit`. */
 export async function saveReport(ctx: CommandContext, before: Incident, edit: ReportEdit): Promise<void> {
   const { deps } = ctx;
-  const current = await loadWriteUp(deps, before);
+  const current = loadWriteUp(deps, before);
   const { addsFollowUps = false } = edit;
   const since = { incident: before.id, after: edit.openedAfter ?? 0 };
   // The author of a form has not seen the follow-ups that were added meanwhile.
-  const unseen = edit.openedAfter === null ? [] : listAddedFollowUps(await deps.store.listTimeline(since));
+  const unseen = edit.openedAfter === null ? [] : listAddedFollowUps(deps.store.listTimeline(since));
   const edits = parseEdits(edit.texts, current, unseen);
   if (before.writeUp?.saved && Object.keys(edits).length === 0) {
     ctx.confirmSaved?.();
@@ -102,7 +102,7 @@ export async function saveReport(ctx: CommandContext, before: Incident, edit: Re
   const { incident, sequence } = await storeReport(ctx, before, { kind: 'report', edits, addsFollowUps });
   ctx.confirmSaved?.();
   deps.outbox.kick();
-  const earlier = await deps.store.listTimeline({ ...since, until: sequence - 1 });
+  const earlier = deps.store.listTimeline({ ...since, until: sequence - 1 });
   const describeReplaced = (field: WriteUpField): readonly string[] => {
     const entry = field in edits ? findLastEdit(earlier, field) : undefined;
     const isKept =

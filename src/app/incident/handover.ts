@@ -15,13 +15,13 @@ export function saveLeadAccount(store: Store, { id, lead }: Incident, principal:
   return store.setMeta(META_KEYS.incidentLead(id), JSON.stringify({ name: lead, principal }));
 }
 
-export async function findLeadAccount(store: Store, { id, lead }: Incident): Promise<string | null> {
-  const saved = LEAD.safeParse(parseJson(await store.getMeta(META_KEYS.incidentLead(id)))).data;
+export function findLeadAccount(store: Store, { id, lead }: Incident): string | null {
+  const saved = LEAD.safeParse(parseJson(store.getMeta(META_KEYS.incidentLead(id)))).data;
   return saved?.name === lead ? saved.principal : null;
 }
 
-export async function findLatestNote(store: Store, { id }: Incident): Promise<TimelineEntry | undefined> {
-  const notes = await store.listTimeline({ incident: id, kind: 'note' });
+export function findLatestNote(store: Store, { id }: Incident): TimelineEntry | undefined {
+  const notes = store.listTimeline({ incident: id, kind: 'note' });
   return notes.findLast((note) => note.says === undefined && note.run === null && hasUserText(note));
 }
 
@@ -30,8 +30,8 @@ const MAX_RUN_AGE_MS = 2 * HOUR_MS;
 const RECENT_RUNS = 10;
 
 /** Returns the run during which the incident was opened or, without one, the last run shortly before. */
-export async function findRelatedRun(store: Store, { cluster, opened }: Incident): Promise<Run | undefined> {
-  const runs = await store.listRuns({ cluster, limit: RECENT_RUNS });
+export function findRelatedRun(store: Store, { cluster, opened }: Incident): Run | undefined {
+  const runs = store.listRuns({ cluster, limit: RECENT_RUNS });
   return runs
     .filter(({ startedAt }) => startedAt !== null && startedAt <= opened.at)
     .toSorted((a, b) => (b.startedAt ?? 0) - (a.startedAt ?? 0))

@@ -159,7 +159,7 @@ function parseLead({ person }: CommandContext, text: string | null): string {
 async function handleShow(ctx: CommandContext, args: IncidentArgs): Promise<void> {
   const { id } = parseLoneId(args);
   const cluster = args.cluster?.name ?? null;
-  const chosen = await chooseIncident(ctx, {
+  const chosen = chooseIncident(ctx, {
     id,
     cluster,
     acceptedStates: UNRESOLVED_STATES,
@@ -270,7 +270,7 @@ async function handleNote(ctx: CommandContext, args: IncidentArgs): Promise<void
 
 /** The entry selects its incident, however long ago that was resolved. */
 async function handleCorrection(ctx: CommandContext, args: IncidentArgs, sequence: number): Promise<void> {
-  const corrected = await findVisibleEntry(ctx, sequence);
+  const corrected = findVisibleEntry(ctx, sequence);
   const note = { text: args.text, agoMs: args.ago, corrected };
   if (corrected?.incident === null && args.incident === null && hasUserText(corrected))
     return correctClusterNote(ctx, corrected, note);
@@ -281,7 +281,7 @@ async function handleCorrection(ctx: CommandContext, args: IncidentArgs, sequenc
   if (found === null) return;
   const { id } = found.incident;
   // An incident's timeline includes the entries that led up to it.
-  if (corrected === null || (await ctx.deps.store.countTimeline({ incident: id, sequences: [sequence] })) === 0) {
+  if (corrected === null || ctx.deps.store.countTimeline({ incident: id, sequences: [sequence] }) === 0) {
     const text = `The timeline of incident ${id} has no entry ${sequence}.`;
     return replyWithProblem(ctx, { code: 'bad-argument', text, next: unprefixedCommand(`timeline ${id}`) });
   }
@@ -290,9 +290,7 @@ async function handleCorrection(ctx: CommandContext, args: IncidentArgs, sequenc
     const next = unprefixedCommand(`incident note ${id} --corrects ${sequence} <text>`);
     return replyWithProblem(ctx, { code: 'missing-argument', text, next });
   }
-  const field = hasUserText(corrected)
-    ? findFieldInUse(corrected, await loadWriteUp(ctx.deps, found.incident))
-    : undefined;
+  const field = hasUserText(corrected) ? findFieldInUse(corrected, loadWriteUp(ctx.deps, found.incident)) : undefined;
   if (field !== undefined) {
     const next = unprefixedCommand(`incident report ${id}`);
     return replyWithProblem(ctx, { code: 'bad-argument', text: TAKEN_BACK.inUse(sequence, field), next });
@@ -316,7 +314,7 @@ async function resolveIncident(
     rest: formatOptions(args),
     freeText: text,
   };
-  const chosen = await chooseIncidentWithText(ctx, selector);
+  const chosen = chooseIncidentWithText(ctx, selector);
   if (chosen.ok) return chosen.value;
   await ctx.replyPrivately(chosen.error);
   return null;

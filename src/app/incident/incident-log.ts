@@ -41,8 +41,8 @@ export async function postIncidentLog(
   const name = findFailingMember(diagnosis);
   const member = cluster.members.find((each) => each.name === name);
   if (reader === undefined || member === undefined) return;
-  const incident = await store.findOpenIncident(cluster.name);
-  if (incident === null || (await hasLogEntry(deps, incident.id))) return;
+  const incident = store.findOpenIncident(cluster.name);
+  if (incident === null || hasLogEntry(deps, incident.id)) return;
   const log = await skipIfInterrupted(
     reader.log({ cluster, member, signal }, { maxLines: LINES_TO_READ, sinceMs: null }),
   );
@@ -56,7 +56,7 @@ export async function postIncidentLog(
     return;
   }
   const evidence = formatExcerpt(log.value.lines);
-  if (evidence === '' || (await hasLogEntry(deps, incident.id))) return;
+  if (evidence === '' || hasLogEntry(deps, incident.id)) return;
   const now = deps.clock.nowMs();
   const note = buildOwnEntry(cluster.name, 'note', now, LOG_CARD.excerpt(member.name));
   const unposted = incident.origin === 'watch' && ({ says: [{ code: 'log-excerpt', isImplied: true }] } as const);
@@ -82,8 +82,8 @@ function findFailingMember({ members, findings }: Diagnosis): MemberName | null 
 }
 
 /** An incident that was reopened gets new lines. */
-async function hasLogEntry({ store }: IncidentLogDeps, incident: IncidentId): Promise<boolean> {
-  const entries = await store.listTimeline({ incident });
+function hasLogEntry({ store }: IncidentLogDeps, incident: IncidentId): boolean {
+  const entries = store.listTimeline({ incident });
   return entries.findLastIndex(isLogEntry) > entries.findLastIndex(({ kind }) => kind === 'incident-reopened');
 }
 

@@ -82,13 +82,13 @@ export interface IncidentDetails {
   readonly isRoutine?: boolean;
 }
 
-export async function isUnrelatedToLastIncident(
+export function isUnrelatedToLastIncident(
   store: AppDeps['store'],
   cluster: ClusterName,
   problems: readonly OpenProblem[],
-): Promise<boolean> {
-  const last = await findLastResolved(store, cluster);
-  return last === undefined || !isRecurrence(await loadIncidentRecord(store, last), problems);
+): boolean {
+  const last = findLastResolved(store, cluster);
+  return last === undefined || !isRecurrence(loadIncidentRecord(store, last), problems);
 }
 
 /** Builds the store request that opens an incident on behalf of the user, or joins the cluster's open one. */
@@ -218,9 +218,8 @@ async function storeSeverity(
 export async function showIncident(ctx: CommandContext, incident: Incident): Promise<void> {
   const location = await findCardLink(ctx, { kind: 'incident', incident: incident.id });
   const { store } = ctx.deps;
-  const titles =
-    incident.state === 'resolved' ? [] : listProblemTitles((await loadRecord(store, incident.cluster)).record);
-  const note = await findLatestNote(store, incident);
+  const titles = incident.state === 'resolved' ? [] : listProblemTitles(loadRecord(store, incident.cluster).record);
+  const note = findLatestNote(store, incident);
   const summary = joinSentences(
     `${formatIncidentState(incident).replace(/\.$/, '')}.`,
     titles.length === 0 ? null : formatRemaining(titles),
@@ -267,8 +266,8 @@ export async function changeIncident(
   const isEnding = (change.kind === 'resolve' || change.kind === 'mitigate') && incident.state !== 'resolved';
   const remaining = isEnding ? await findRemaining(ctx, incident) : null;
   const moment = { at: ctx.deps.clock.nowMs(), by: formatPerson(ctx.person) };
-  const effective = await adaptToResolution(ctx, incident, change);
-  const replaced = await describeReplacedSummary(ctx, incident, change);
+  const effective = adaptToResolution(ctx, incident, change);
+  const replaced = describeReplacedSummary(ctx, incident, change);
   // The others go first, because each would get a card of its own once this one is closed.
   const others =
     meansCard && INCIDENT_TRANSITIONS[change.kind].includes(incident.state)
@@ -325,24 +324,16 @@ async function recordLead(
     : null;
 }
 
-async function describeReplacedSummary(
-  { deps }: CommandContext,
-  { id }: Incident,
-  change: IncidentChange,
-): Promise<string | null> {
+function describeReplacedSummary({ deps }: CommandContext, { id }: Incident, change: IncidentChange): string | null {
   if (change.kind !== 'resolve' || change.summary === null) return null;
-  const entry = findLastEdit(await deps.store.listTimeline({ incident: id }), 'summary');
+  const entry = findLastEdit(deps.store.listTimeline({ incident: id }), 'summary');
   return entry === undefined ? null : REPORT_FORM.replaced('summary', entry);
 }
 
 /** Monitoring often resolves an incident before the person who fixed it can say how. An edited report takes a summary too. */
-async function adaptToResolution(
-  { deps }: CommandContext,
-  { id }: Incident,
-  change: IncidentChange,
-): Promise<IncidentChange> {
+function adaptToResolution({ deps }: CommandContext, { id }: Incident, change: IncidentChange): IncidentChange {
   if (change.kind !== 'resolve' || change.summary === null) return change;
-  const current = await deps.store.findIncident(id);
+  const current = deps.store.findIncident(id);
   const takesSummary =
     current?.state === 'resolved' && (isResolvedAutomatically(current) || current.writeUp !== undefined);
   return takesSummary ? { kind: 'summarize', summary: change.summary } : change;
@@ -354,7 +345,7 @@ async function findRemaining(ctx: CommandContext, { cluster }: Incident): Promis
   // The first word of a summary can select the incident of another channel.
   const inspection = await inspectCluster(limitReplies(ctx, [config]), config, { ...REPORT_POLICY, maxAttempts: 1 });
   await inspection.closeProgress();
-  const titles = listProblemTitles((await loadRecord(ctx.deps.store, cluster)).record);
+  const titles = listProblemTitles(loadRecord(ctx.deps.store, cluster).record);
   return titles.length === 0 ? null : formatRemaining(titles);
 }
 
@@ -388,23 +379,23 @@ async function replyWithIncident(
   incident: Incident,
   location: readonly Part[] = [],
 ): Promise<void> {
-  const run = await ctx.deps.store.findActiveRun(incident.cluster);
+  const run = ctx.deps.store.findActiveRun(incident.cluster);
   const message = incidentAnswer(summary, incident, location, run);
   await ctx.replyPrivately({ message, data: incidentData(incident) });
 }
 
 /** Derives the incident's title and severity from the most severe finding. */
-export async function loadIncidentDetails(
+export function loadIncidentDetails(
   store: AppDeps['store'],
   cluster: ClusterName,
   diagnosis: Diagnosis,
-): Promise<IncidentDetails> {
+): IncidentDetails {
   const { findings } = diagnosis;
   const [worst] = findings;
   const severity = worst?.severity === 'critical' ? 'critical' : worst?.severity === 'warning' ? 'major' : 'minor';
   const causes = findings.filter((each) => each.severity === worst?.severity && each.severity !== 'info');
   const because = { findings: causes.map(({ kind }) => kind), since: null };
-  const { problems } = (await loadRecord(store, cluster)).record;
+  const { problems } = loadRecord(store, cluster).record;
   const named = listCauseFindings(diagnosis).find((finding) => findings.includes(finding)) ?? worst;
   const own = problems.filter((problem) => causes.some(({ kind }) => kind === problem.kind));
   return {
@@ -412,6 +403,6 @@ export async function loadIncidentDetails(
     severity,
     origin: 'recover',
     because,
-    isUnrelated: await isUnrelatedToLastIncident(store, cluster, own),
+    isUnrelated: isUnrelatedToLastIncident(store, cluster, own),
   };
 }

@@ -13,17 +13,17 @@ export async function listIncidents(
   severity: IncidentSeverity | null = null,
 ): Promise<void> {
   const clusters = selectClusters(ctx, cluster).map(({ name }) => name);
-  const list = await loadIncidentList(ctx.deps.store, { clusters, ...(severity && { severity }) });
+  const list = loadIncidentList(ctx.deps.store, { clusters, ...(severity && { severity }) });
   const message = incidentsMessage(list, clusters[0] ?? null, severity);
   await ctx.post({ message, data: incidentsData(list.incidents) });
 }
 
 /** An unresolved incident is listed however many were opened after it. */
-async function loadIncidentList(store: Store, query: IncidentQuery): Promise<IncidentList> {
-  const newest = await store.listIncidents({ ...query, limit: MAX_LISTED + 1 });
+function loadIncidentList(store: Store, query: IncidentQuery): IncidentList {
+  const newest = store.listIncidents({ ...query, limit: MAX_LISTED + 1 });
   if (newest.length <= MAX_LISTED) return { incidents: newest, hasOlder: false };
   const recent = newest.slice(0, MAX_LISTED);
-  const unresolved = await store.listIncidents({ ...query, states: UNRESOLVED_STATES });
+  const unresolved = store.listIncidents({ ...query, states: UNRESOLVED_STATES });
   const older = unresolved.filter(({ id }) => !recent.some((incident) => incident.id === id));
   return { incidents: [...recent, ...older], hasOlder: true };
 }

@@ -21,11 +21,8 @@ export interface Note {
   readonly corrected: TimelineEntry | null;
 }
 
-export async function findVisibleEntry(
-  { deps, person }: CommandContext,
-  sequence: number,
-): Promise<ClusterEntry | null> {
-  const entry = await deps.store.findTimelineEntry(sequence);
+export function findVisibleEntry({ deps, person }: CommandContext, sequence: number): ClusterEntry | null {
+  const entry = deps.store.findTimelineEntry(sequence);
   const cluster = visibleClusters(person, deps.clusters).find(({ name }) => name === entry?.cluster);
   return entry === null || cluster === undefined ? null : { ...entry, cluster: cluster.name };
 }

@@ -56,14 +56,12 @@ export async function handleReport(
   options: ReportOptions,
 ): Promise<void> {
   const selector = { ...named, command: 'incident report' };
-  const unresolved = await chooseIncident(ctx, { ...selector, acceptedStates: UNRESOLVED_STATES });
-  const chosen = unresolved.ok
-    ? unresolved
-    : await chooseIncident(ctx, { ...selector, acceptedStates: INCIDENT_STATES });
+  const unresolved = chooseIncident(ctx, { ...selector, acceptedStates: UNRESOLVED_STATES });
+  const chosen = unresolved.ok ? unresolved : chooseIncident(ctx, { ...selector, acceptedStates: INCIDENT_STATES });
   if (!chosen.ok) return ctx.replyPrivately(chosen.error);
   if (!editsReport(options)) return showReport(ctx, chosen.value);
   const incident = chosen.value;
-  const recent = named.id === null && ctx.place.incident === null ? await listRecentIncidents(ctx, named.cluster) : [];
+  const recent = named.id === null && ctx.place.incident === null ? listRecentIncidents(ctx, named.cluster) : [];
   if (recent.length > 1) return ctx.replyPrivately(ambiguousIncidentError(recent, { ...selector, rest: '<options>' }));
   const texts = readReportOptions(options);
   const addsFollowUps = options['follow-up'] !== null && !REPLACES_FOLLOW_UPS.test(options['follow-up']);
@@ -73,9 +71,9 @@ export async function handleReport(
   await saveReport(ctx, incident, { texts, openedAfter: null, addsFollowUps });
 }
 
-async function listRecentIncidents(ctx: CommandContext, named: string | null): Promise<readonly Incident[]> {
-  const unresolved = await listVisibleIncidents(ctx, { states: UNRESOLVED_STATES });
-  const resolved = await listVisibleIncidents(ctx, { resolvedFrom: ctx.deps.clock.nowMs() - RECENT_MS });
+function listRecentIncidents(ctx: CommandContext, named: string | null): readonly Incident[] {
+  const unresolved = listVisibleIncidents(ctx, { states: UNRESOLVED_STATES });
+  const resolved = listVisibleIncidents(ctx, { resolvedFrom: ctx.deps.clock.nowMs() - RECENT_MS });
   return [...unresolved, ...resolved].filter(({ cluster }) =>
     named === null ? includesCluster(ctx.place, cluster) : cluster === named,
   );

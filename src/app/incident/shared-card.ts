@@ -23,7 +23,7 @@ export function changeFollowers(
   const isAcknowledgment = change.kind === 'acknowledge';
   if (!isAcknowledgment && change.kind !== 'mitigate' && change.kind !== 'resolve') return Promise.resolve([]);
   return withOutagesLock(store, async () => {
-    const outage = await findOngoingOutage(store, lead.cluster);
+    const outage = findOngoingOutage(store, lead.cluster);
     if (outage?.lead !== lead.cluster) return [];
     const followers = clusters
       .filter(({ name }) => name !== lead.cluster && isPartOf(outage, name))
@@ -37,9 +37,9 @@ export function changeFollowers(
       });
     const changed: string[] = [];
     for (const cluster of followers) {
-      const incident = await store.findOpenIncident(cluster);
+      const incident = store.findOpenIncident(cluster);
       if (incident === null) continue;
-      const problems = listOpenProblems(await loadIncidentRecord(store, incident));
+      const problems = listOpenProblems(loadIncidentRecord(store, incident));
       if (!isAcknowledgment && (incident.origin !== 'watch' || !problems.every(isOnlyLossOfSight))) continue;
       const { kind } = await store.changeIncident({ incident: incident.id, change, attribution });
       if (kind === 'changed') changed.push(cluster);

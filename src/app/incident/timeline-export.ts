@@ -55,80 +55,76 @@ const MAX_STATE_ENTRIES = 2_000;
  */
 const LATE_ENTRIES = 100;
 
-export async function loadReportSubject(deps: ExportDeps, scope: ExportScope): Promise<ReportSubject> {
+export function loadReportSubject(deps: ExportDeps, scope: ExportScope): ReportSubject {
   const { kind, name, cluster, incident, entries } = scope;
-  const found = await loadRuns(deps.store, entries, incident?.runs);
-  const states = cluster === null ? [] : await loadStateEntries(deps, scope, found);
+  const found = loadRuns(deps.store, entries, incident?.runs);
+  const states = cluster === null ? [] : loadStateEntries(deps, scope, found);
   const run = kind === 'run' ? found.find(({ id }) => id === name) : undefined;
   return createReportSubject({
     kind,
     name,
     cluster,
     incident,
-    record: incident === null ? undefined : await loadFullRecord(deps.store, incident, found),
-    instanceRecord: run && movesInstances(run.plan) ? await findInstanceRecord(deps.store, run) : undefined,
+    record: incident === null ? undefined : loadFullRecord(deps.store, incident, found),
+    instanceRecord: run && movesInstances(run.plan) ? findInstanceRecord(deps.store, run) : undefined,
     entries,
     states,
     members: deps.clusters.find((each) => each.name === cluster)?.members.map((member) => member.name) ?? [],
-    lastProbeAt: cluster === null ? undefined : (await loadRecord(deps.store, cluster)).members?.at,
+    lastProbeAt: cluster === null ? undefined : loadRecord(deps.store, cluster).members?.at,
     runs: found,
-    precedingRuns: incident === null ? [] : await loadRuns(deps.store, selectDayBefore(states, incident)),
-    head: await deps.store.timelineHead(),
+    precedingRuns: incident === null ? [] : loadRuns(deps.store, selectDayBefore(states, incident)),
+    head: deps.store.timelineHead(),
     madeAt: deps.clock.nowMs(),
     generator: `Lockstep ${deps.codeVersion}`,
   });
 }
 
-async function loadFullRecord(
-  store: AppDeps['store'],
-  incident: Incident,
-  runs: readonly Run[],
-): Promise<IncidentRecord> {
-  const record = await loadIncidentRecord(store, incident);
+function loadFullRecord(store: AppDeps['store'], incident: Incident, runs: readonly Run[]): IncidentRecord {
+  const record = loadIncidentRecord(store, incident);
   const from = record.problems.reduce((first, problem) => Math.min(first, problem.from), incident.opened.at);
   const recorded: RecordedRun[] = [];
   for (const run of runs) {
-    const stored = await findInstanceRecord(store, run);
+    const stored = findInstanceRecord(store, run);
     if (stored !== undefined) recorded.push({ run, record: stored });
   }
   return { ...record, instances: addRunDowntimes(record.instances, recorded, from) };
 }
 
-export async function loadIncidentSubject(deps: ExportDeps, incident: Incident): Promise<ReportSubject> {
+export function loadIncidentSubject(deps: ExportDeps, incident: Incident): ReportSubject {
   const { id, cluster } = incident;
-  const entries = await deps.store.listTimeline({ incident: id, limit: MAX_FILE_ENTRIES });
+  const entries = deps.store.listTimeline({ incident: id, limit: MAX_FILE_ENTRIES });
   return loadReportSubject(deps, { kind: 'incident', name: id, cluster, incident, entries });
 }
 
 /** Loads the runs that the entries refer to, and those with the `other` IDs. */
-export async function loadRuns(
+export function loadRuns(
   store: AppDeps['store'],
   entries: readonly TimelineEntry[],
   other: readonly RunId[] = [],
-): Promise<readonly Run[]> {
+): readonly Run[] {
   const ids = new Set([...other, ...entries.flatMap(({ run }) => run ?? [])]);
-  return (await Promise.all([...ids].map((id) => store.findRun(id)))).filter((run) => run !== null);
+  return [...ids].map((id) => store.findRun(id)).filter((run) => run !== null);
 }
 
 function selectDayBefore(entries: readonly TimelineEntry[], { opened }: Incident): readonly TimelineEntry[] {
   return entries.filter(({ happenedAt }) => happenedAt <= opened.at && opened.at - happenedAt <= MAX_LEAD_UP_MS);
 }
 
-async function loadStateEntries(
+function loadStateEntries(
   deps: ExportDeps,
   { kind: subject, cluster, incident, entries }: ExportScope,
   runs: readonly Run[],
-): Promise<readonly TimelineEntry[]> {
+): readonly TimelineEntry[] {
   const isOngoing =
     (subject !== 'run' && incident?.state !== 'resolved') || runs.some(({ endedAt }) => endedAt === null);
   const last = entries.at(-1);
   const until = isOngoing || last === undefined ? {} : { until: last.sequence + LATE_ENTRIES };
   const times = [...entries.map(({ happenedAt }) => happenedAt), ...runs.map(({ createdAt }) => createdAt)];
   const from = times.reduce((first, at) => Math.min(first, at), incident?.opened.at ?? deps.clock.nowMs());
-  const after = await findStatesBefore(deps, { cluster, before: from - MAX_LEAD_UP_MS, ...until });
+  const after = findStatesBefore(deps, { cluster, before: from - MAX_LEAD_UP_MS, ...until });
   const kinds = ['member-state', 'step-done', 'not-seen'] as const;
-  const entriesByKind = await Promise.all(
-    kinds.map((kind) => deps.store.listTimeline({ cluster, kind, after, limit: MAX_STATE_ENTRIES, ...until })),
+  const entriesByKind = kinds.map((kind) =>
+    deps.store.listTimeline({ cluster, kind, after, limit: MAX_STATE_ENTRIES, ...until }),
   );
   return entriesByKind.flat();
 }
@@ -137,14 +133,12 @@ async function loadStateEntries(
  * Returns the sequence number after which the timeline shows each member's state before a period, and the change to it.
  * That takes two states, because a step can report a change before the next probe does.
  */
-async function findStatesBefore({ store, clusters }: ExportDeps, period: TimelineQuery): Promise<number> {
+function findStatesBefore({ store, clusters }: ExportDeps, period: TimelineQuery): number {
   const members = clusters.find(({ name }) => name === period.cluster)?.members ?? [];
-  const starts = await Promise.all(
-    members.map(async ({ name }) => {
-      const [earlier, later] = await store.listTimeline({ ...period, kind: 'member-state', member: name, limit: 2 });
-      return earlier === undefined || later === undefined ? 0 : earlier.sequence - 1;
-    }),
-  );
+  const starts = members.map(({ name }) => {
+    const [earlier, later] = store.listTimeline({ ...period, kind: 'member-state', member: name, limit: 2 });
+    return earlier === undefined || later === undefined ? 0 : earlier.sequence - 1;
+  });
   return starts.length === 0 ? 0 : Math.min(...starts);
 }
 

@@ -14,18 +14,18 @@ const CALL_KINDS = ['incident-opened', 'incident-reopened', 'incident-worsened',
 const DECISION_KINDS = ['approval-asked', 'approval-given', 'run-resumed'] as const;
 
 /** Returns the incident's last call, unless a user has answered it. */
-export async function findUnansweredCall(store: Store, incident: Incident): Promise<TimelineEntry | null> {
+export function findUnansweredCall(store: Store, incident: Incident): TimelineEntry | null {
   // Every call makes an acknowledged incident `open` again.
   if (incident.state !== 'open') return null;
-  const call = await findLastCall(store, incident);
+  const call = findLastCall(store, incident);
   if (call === null) return null;
-  const run = await store.findActiveRun(incident.cluster);
-  const isAnswered = run !== null && repairsOutage(run) && (await hasDecisionAfter(store, run, call));
+  const run = store.findActiveRun(incident.cluster);
+  const isAnswered = run !== null && repairsOutage(run) && hasDecisionAfter(store, run, call);
   return isAnswered ? null : call;
 }
 
-async function findLastCall(store: Store, { id }: Incident): Promise<TimelineEntry | null> {
-  const entries = await Promise.all(CALL_KINDS.map((kind) => store.listTimeline({ incident: id, kind })));
+function findLastCall(store: Store, { id }: Incident): TimelineEntry | null {
+  const entries = CALL_KINDS.map((kind) => store.listTimeline({ incident: id, kind }));
   const calls = entries.flat().filter(isCall);
   return calls.toSorted((a, b) => a.sequence - b.sequence).at(-1) ?? null;
 }
@@ -39,9 +39,7 @@ function repairsOutage(run: Run): boolean {
   return !isDeferred(run) && isRepair(run.plan);
 }
 
-async function hasDecisionAfter(store: Store, { id }: Run, { sequence }: TimelineEntry): Promise<boolean> {
-  const entries = await Promise.all(
-    DECISION_KINDS.map((kind) => store.listTimeline({ run: id, kind, after: sequence })),
-  );
+function hasDecisionAfter(store: Store, { id }: Run, { sequence }: TimelineEntry): boolean {
+  const entries = DECISION_KINDS.map((kind) => store.listTimeline({ run: id, kind, after: sequence }));
   return entries.flat().some((entry) => !isByLockstep(entry));
 }

@@ -92,11 +92,11 @@ async function recordChanges(
 ): Promise<Recorded> {
   const { store } = deps;
   const names = cluster.members.map(({ name }) => name);
-  const { record: before, members } = await loadRecord(store, cluster.name);
+  const { record: before, members } = loadRecord(store, cluster.name);
   const { record, appeared, ended } = applyProbe(deps, before, { cluster, observation, diagnosis });
-  const open = await store.findOpenIncident(cluster.name);
-  if (record === before) return { record, incident: open && { ...open, owned: await loadIncidentRecord(store, open) } };
-  const observed = members === null ? [] : await loadStepObservations(store, cluster.name);
+  const open = store.findOpenIncident(cluster.name);
+  if (record === before) return { record, incident: open && { ...open, owned: loadIncidentRecord(store, open) } };
+  const observed = members === null ? [] : loadStepObservations(store, cluster.name);
   const lastKnown = members && withStepObservations(members, observed, members.at);
   // An overlapping probe may have recorded a step's observation already. It is still newer than what this one read.
   const states = withStepObservations(
@@ -118,11 +118,11 @@ async function recordChanges(
   ];
   const snapshot = { cluster, observation, diagnosis, releases: deps.releases };
   const reported = buildReportedTriage(snapshot, null);
-  const run = await store.findActiveRun(cluster.name);
+  const run = store.findActiveRun(cluster.name);
   const started = run?.state === 'paused' || run?.state === 'running' ? toActiveRun(run) : null;
   const announced = listAnnounced(reported, record, getRunScope(run === null ? [] : [run], observation.startedAt));
   const probe = { before, record, ended, observation, announced, formatCutOff };
-  const tracked = open && (await trackIncident(store, open, { ...probe, sightings: listSightings(diagnosis) }));
+  const tracked = open && trackIncident(store, open, { ...probe, sightings: listSightings(diagnosis) });
   const stored = {
     record,
     members: states,
@@ -152,33 +152,31 @@ async function updateTitle(
   return { ...changed.incident, owned: incident.owned };
 }
 
-async function trackIncident(
+function trackIncident(
   store: Store,
   incident: Incident,
   probe: IncidentProbe,
-): Promise<{ readonly incident: TrackedIncident; readonly writes: readonly MetaEntry[] }> {
-  const before = await findIncidentRecord(store, incident);
+): { readonly incident: TrackedIncident; readonly writes: readonly MetaEntry[] } {
+  const before = findIncidentRecord(store, incident);
   const owned =
-    before === undefined
-      ? await startIncidentRecord(store, incident, probe.record)
-      : advanceIncidentRecord(before, probe);
+    before === undefined ? startIncidentRecord(store, incident, probe.record) : advanceIncidentRecord(before, probe);
   const hasChanged = JSON.stringify(owned) !== JSON.stringify(before);
   return { incident: { ...incident, owned }, writes: hasChanged ? [toMetaEntry(incident, owned)] : [] };
 }
 
 /** Refreshes the cards of the open incident, which show the state of the cluster. */
 export async function refreshIncidentCards(store: AppDeps['store'], cluster: ClusterName): Promise<void> {
-  const incident = await store.findOpenIncident(cluster);
+  const incident = store.findOpenIncident(cluster);
   if (incident === null) return;
-  for (const { id } of await store.listCards({ kind: 'incident', incident: incident.id })) await store.touchCard(id);
+  for (const { id } of store.listCards({ kind: 'incident', incident: incident.id })) await store.touchCard(id);
 }
 
 /** Every run starts with a probe, so only the newest run can have observed anything since the last one. */
-async function loadStepObservations(
+function loadStepObservations(
   store: Pick<AppDeps['store'], 'listRuns'>,
   cluster: ClusterName,
-): Promise<readonly StateObservation[]> {
-  const runs = await store.listRuns({ cluster, limit: 1 });
+): readonly StateObservation[] {
+  const runs = store.listRuns({ cluster, limit: 1 });
   return runs.flatMap((run) => listStateObservations(STEP_TYPES, run));
 }
 

@@ -74,32 +74,28 @@ export function parseIncidentRecord(text: string | null | undefined): IncidentRe
   return RECORD.safeParse(parseJson(text ?? null)).data;
 }
 
-export async function findIncidentRecord(store: Store, { id }: Incident): Promise<IncidentRecord | undefined> {
-  return parseIncidentRecord(await store.getMeta(META_KEYS.incidentRecord(id)));
+export function findIncidentRecord(store: Store, { id }: Incident): IncidentRecord | undefined {
+  return parseIncidentRecord(store.getMeta(META_KEYS.incidentRecord(id)));
 }
 
 export function toMetaEntry({ id }: Incident, owned: IncidentRecord): MetaEntry {
   return { key: META_KEYS.incidentRecord(id), value: JSON.stringify(owned) };
 }
 
-export async function loadIncidentRecord(store: Store, incident: Incident): Promise<IncidentRecord> {
-  const stored = await findIncidentRecord(store, incident);
+export function loadIncidentRecord(store: Store, incident: Incident): IncidentRecord {
+  const stored = findIncidentRecord(store, incident);
   if (stored !== undefined) return stored;
-  if (incident.state === 'resolved') return readTimelineRecord(await store.listTimeline({ incident: incident.id }));
-  return startIncidentRecord(store, incident, (await loadRecord(store, incident.cluster)).record);
+  if (incident.state === 'resolved') return readTimelineRecord(store.listTimeline({ incident: incident.id }));
+  return startIncidentRecord(store, incident, loadRecord(store, incident.cluster).record);
 }
 
 /**
  * Builds the first record of an unresolved incident, which takes the outages that are open. Only the request for a repair
  * also takes those that a user has dismissed. One that an older Lockstep has opened keeps what has ended in it.
  */
-export async function startIncidentRecord(
-  store: Store,
-  incident: Incident,
-  record: ProblemRecord,
-): Promise<IncidentRecord> {
+export function startIncidentRecord(store: Store, incident: Incident, record: ProblemRecord): IncidentRecord {
   const { id, origin, opened } = incident;
-  const entries = await store.listTimeline({ incident: id });
+  const entries = store.listTimeline({ incident: id });
   const earlier = readTimelineRecord(entries);
   const hasPast = entries.some(({ kind, recordedAt }) => kind === 'finding-cleared' && recordedAt > opened.at);
   const start: IncidentRecord = {
@@ -109,24 +105,20 @@ export async function startIncidentRecord(
       ? earlier.instances.filter(({ totals }) => totals.length > 0).map((instance) => ({ ...instance, current: null }))
       : [],
     isPartial: hasPast && earlier.isPartial,
-    dismissed: origin === 'recover' ? {} : await loadDismissed(store, incident, record),
+    dismissed: origin === 'recover' ? {} : loadDismissed(store, incident, record),
   };
   const owned = takeProblems(start, record, listUndismissed(start, record));
   return { ...owned, isLeftToUsers: origin === 'person' && listOpenProblems(owned).length === 0 };
 }
 
-async function loadDismissed(
-  store: Store,
-  incident: Incident,
-  record: ProblemRecord,
-): Promise<IncidentRecord['dismissed']> {
-  const last = await findLastResolved(store, incident.cluster);
+function loadDismissed(store: Store, incident: Incident, record: ProblemRecord): IncidentRecord['dismissed'] {
+  const last = findLastResolved(store, incident.cluster);
   if (last?.resolved == null) return {};
-  return listDismissed(await findIncidentRecord(store, last), last.resolved.at, record);
+  return listDismissed(findIncidentRecord(store, last), last.resolved.at, record);
 }
 
-export async function findLastResolved(store: Store, cluster: ClusterName): Promise<Incident | undefined> {
-  return (await store.listIncidents({ cluster, states: ['resolved'], limit: 1 }))[0];
+export function findLastResolved(store: Store, cluster: ClusterName): Incident | undefined {
+  return store.listIncidents({ cluster, states: ['resolved'], limit: 1 })[0];
 }
 
 export function updateIncidentRecord(
@@ -135,8 +127,8 @@ export function updateIncidentRecord(
   change: (owned: IncidentRecord, record: ProblemRecord) => IncidentRecord,
 ): Promise<void> {
   return withRecordLock(store, incident.cluster, async () => {
-    const { record } = await loadRecord(store, incident.cluster);
-    const { key, value } = toMetaEntry(incident, change(await loadIncidentRecord(store, incident), record));
+    const { record } = loadRecord(store, incident.cluster);
+    const { key, value } = toMetaEntry(incident, change(loadIncidentRecord(store, incident), record));
     await store.setMeta(key, value);
   });
 }

@@ -38,8 +38,8 @@ const STATE = z.object({
   onSince: TIMESTAMP,
 });
 
-export async function findWatchState(store: Pick<Store, 'getMeta'>, cluster: ClusterName): Promise<WatchState> {
-  return parseWatchState(await store.getMeta(META_KEYS.watchState(cluster)));
+export function findWatchState(store: Pick<Store, 'getMeta'>, cluster: ClusterName): WatchState {
+  return parseWatchState(store.getMeta(META_KEYS.watchState(cluster)));
 }
 
 export function parseWatchState(text: string | null): WatchState {

@@ -20,8 +20,8 @@ const OUTAGES = lenientArray(
   }),
 );
 
-export async function loadSharedOutages(store: Pick<Store, 'getMeta'>): Promise<readonly SharedOutage[]> {
-  const stored = await store.getMeta(META_KEYS.sharedOutages);
+export function loadSharedOutages(store: Pick<Store, 'getMeta'>): readonly SharedOutage[] {
+  const stored = store.getMeta(META_KEYS.sharedOutages);
   return stored === null ? [] : (OUTAGES.safeParse(parseJson(stored)).data ?? []);
 }
 
@@ -36,12 +36,12 @@ export function withOutagesLock<T>(store: Store, work: () => Promise<T>): Promis
 
 /** Replaces the outage that this cluster leads, or deletes it. */
 export async function saveSharedOutage(store: Store, lead: string, outage: SharedOutage | null): Promise<void> {
-  const others = (await loadSharedOutages(store)).filter((one) => one.lead !== lead);
+  const others = loadSharedOutages(store).filter((one) => one.lead !== lead);
   await store.setMeta(META_KEYS.sharedOutages, JSON.stringify(outage === null ? others : [...others, outage]));
 }
 
 /** Returns the outage that the cluster is part of, until any cluster returns. */
-export async function findOngoingOutage(store: Store, cluster: string | null): Promise<SharedOutage | undefined> {
+export function findOngoingOutage(store: Store, cluster: string | null): SharedOutage | undefined {
   if (cluster === null) return undefined;
-  return (await loadSharedOutages(store)).find((outage) => outage.returnedAt === null && isPartOf(outage, cluster));
+  return loadSharedOutages(store).find((outage) => outage.returnedAt === null && isPartOf(outage, cluster));
 }

@@ -61,10 +61,10 @@ export function withRecordLock<T>(store: object, cluster: ClusterName, work: () 
 }
 
 /** An unreadable value counts as empty, which repeats the timeline entries of the problems that are present. */
-export async function loadRecord(store: Pick<Store, 'getMeta'>, cluster: ClusterName): Promise<StoredRecord> {
+export function loadRecord(store: Pick<Store, 'getMeta'>, cluster: ClusterName): StoredRecord {
   const { saved } = getSlot(store, cluster);
   if (saved !== null) return saved.value;
-  const text = await store.getMeta(META_KEYS.problems(cluster));
+  const text = store.getMeta(META_KEYS.problems(cluster));
   return STORED.safeParse(parseJson(text)).data ?? { record: EMPTY_RECORD, members: null };
 }
 

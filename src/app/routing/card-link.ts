@@ -20,13 +20,13 @@ const POLL_INTERVAL_MS = 250;
  */
 export async function findCardLink(ctx: CommandContext, subject: CardSubject): Promise<readonly Part[] | null> {
   const card = await waitForCard(ctx, subject);
-  return card === null || (await isInView(ctx, card)) ? null : fetchCardLink(ctx, card);
+  return card === null || isInView(ctx, card) ? null : fetchCardLink(ctx, card);
 }
 
 /** Tells the requester where to find the approval card of a new plan. */
 export async function replyWithCardLink(ctx: CommandContext, run: Run): Promise<void> {
   const summary = `Planned ${formatRunIdentity(run)}. It is awaiting approval.`;
-  const cards = await ctx.deps.store.listCards({ kind: 'run', run: run.id });
+  const cards = ctx.deps.store.listCards({ kind: 'run', run: run.id });
   if (!cards.some(({ address }) => address.platform === ctx.address.platform))
     return replyWithLink(ctx, summary, [formatCardLocation({ at: 'no-channel', run: run.id })]);
   const link = await findCardLink(ctx, { kind: 'run', run: run.id });
@@ -49,7 +49,7 @@ export async function ensureConsoleCard(
 ): Promise<void> {
   if (address.platform !== 'console') return;
   const subject = { kind: 'run', run } as const;
-  const cards = await deps.store.listCards(subject);
+  const cards = deps.store.listCards(subject);
   if (cards.some((card) => card.address.platform === 'console' && card.address.channel === address.channel)) return;
   await deps.store.addCard({ id: deps.ids.messageId(), subject, address: { ...address, user: null }, parent: null });
 }
@@ -78,7 +78,7 @@ async function fetchCardLink({ deps }: CommandContext, card: Card): Promise<read
 async function waitForCard({ deps, address, detached }: CommandContext, subject: CardSubject): Promise<Card | null> {
   if (address.platform === 'console') return null;
   for (let waited = 0; ; waited += POLL_INTERVAL_MS) {
-    const cards = await deps.store.listCards(subject);
+    const cards = deps.store.listCards(subject);
     const card = cards.find((one) => one.address.platform === address.platform && one.address.user === null) ?? null;
     const isSettled = card === null || card.externalId !== null || card.lastFailure !== null;
     if (isSettled || waited >= CARD_TIMEOUT_MS) return card;
@@ -89,9 +89,9 @@ async function waitForCard({ deps, address, detached }: CommandContext, subject:
 /**
  * Whether the card is in the channel that the command came from and, if the command came from a thread, in that thread.
  */
-async function isInView({ deps, address }: CommandContext, card: Card): Promise<boolean> {
+function isInView({ deps, address }: CommandContext, card: Card): boolean {
   if (card.externalId === null || card.address.channel !== address.channel) return false;
   if (address.thread === null) return true;
-  const root = card.parent === null ? null : await deps.store.findCard(card.parent);
+  const root = card.parent === null ? null : deps.store.findCard(card.parent);
   return root?.externalId === address.thread;
 }

@@ -17,13 +17,13 @@ import { listChannelAddresses } from './card-addresses.ts';
 type Deps = Pick<AppDeps, 'store' | 'clusters' | 'chats' | 'outbox'>;
 
 /** Returns the cluster's channel on the card's platform, unless the card's subject already has a card there. */
-export async function findNewAddress(deps: Deps, card: Card): Promise<Address | null> {
+export function findNewAddress(deps: Deps, card: Card): Address | null {
   if (!isUnpostedRoot(card)) return null;
-  const cluster = findCluster(deps, (await findClusterName(deps.store, card.subject)) ?? '');
+  const cluster = findCluster(deps, findClusterName(deps.store, card.subject) ?? '');
   if (cluster === undefined) return null;
   const address = listChannelAddresses(deps.chats, cluster).find(({ platform }) => platform === card.address.platform);
   if (address === undefined) return null;
-  return findCardIn(await deps.store.listCards(card.subject), address) === undefined ? address : null;
+  return findCardIn(deps.store.listCards(card.subject), address) === undefined ? address : null;
 }
 
 /**
@@ -38,15 +38,15 @@ export async function queueMissingCards(deps: Deps): Promise<void> {
 async function queueClusterCards({ store, chats }: Deps, cluster: ClusterConfig): Promise<void> {
   const addresses = listChannelAddresses(chats, cluster);
   if (addresses.length === 0) return;
-  const incident = await store.findOpenIncident(cluster.name);
+  const incident = store.findOpenIncident(cluster.name);
   if (incident !== null) {
     await queueCards(store, { kind: 'incident', incident: incident.id }, { id: incident.id, addresses, parents: [] });
     // Reminders, and the mentions after a shared outage, are posted outside the incident's thread.
-    for (const { sequence } of await store.listTimeline({ incident: incident.id, kind: 'watch-said' }))
-      await retryUnposted(store, await store.listCards({ kind: 'timeline-entry', sequence }));
+    for (const { sequence } of store.listTimeline({ incident: incident.id, kind: 'watch-said' }))
+      await retryUnposted(store, store.listCards({ kind: 'timeline-entry', sequence }));
   }
-  for (const run of await store.listRuns({ cluster: cluster.name, states: OPEN_STATES })) {
-    const parents = run.incident === null ? [] : await store.listCards({ kind: 'incident', incident: run.incident });
+  for (const run of store.listRuns({ cluster: cluster.name, states: OPEN_STATES })) {
+    const parents = run.incident === null ? [] : store.listCards({ kind: 'incident', incident: run.incident });
     await queueCards(store, { kind: 'run', run: run.id }, { id: run.id, addresses, parents });
   }
 }
@@ -60,7 +60,7 @@ interface Placement {
 }
 
 async function queueCards(store: Store, subject: CardSubject, { id, addresses, parents }: Placement): Promise<void> {
-  const cards = await store.listCards(subject);
+  const cards = store.listCards(subject);
   // An incident without any card is shown by the card of a shared outage.
   if (cards.length === 0) return;
   await retryUnposted(store, cards);
@@ -85,14 +85,14 @@ function findCardIn(cards: readonly Card[], { platform, channel }: Address): Car
   );
 }
 
-async function findClusterName(store: Store, subject: CardSubject): Promise<ClusterName | null> {
+function findClusterName(store: Store, subject: CardSubject): ClusterName | null {
   switch (subject.kind) {
     case 'run':
-      return (await store.findRun(subject.run))?.cluster ?? null;
+      return store.findRun(subject.run)?.cluster ?? null;
     case 'incident':
-      return (await store.findIncident(subject.incident))?.cluster ?? null;
+      return store.findIncident(subject.incident)?.cluster ?? null;
     case 'timeline-entry':
-      return (await store.findTimelineEntry(subject.sequence))?.cluster ?? null;
+      return store.findTimelineEntry(subject.sequence)?.cluster ?? null;
     default:
       return assertNever(subject);
   }

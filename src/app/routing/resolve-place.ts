@@ -20,12 +20,9 @@ export type ThreadSubject = z.infer<typeof THREAD_SUBJECT>;
 export const SEVERAL_CLUSTERS = 'several';
 
 /** In the thread of an overview, every change needs a name. Any other thread without a subject counts as its channel. */
-export async function resolvePlace(
-  { store, clusters }: Pick<AppDeps, 'store' | 'clusters'>,
-  address: Address,
-): Promise<Place> {
+export function resolvePlace({ store, clusters }: Pick<AppDeps, 'store' | 'clusters'>, address: Address): Place {
   const { platform, channel } = address;
-  const subject = await findThreadSubject(store, address);
+  const subject = findThreadSubject(store, address);
   if (subject === SEVERAL_CLUSTERS) return NO_IMPLIED_CLUSTER;
   if (subject !== null) return loadThreadPlace(store, subject);
   if (platform === 'console') return UNBOUND;
@@ -49,42 +46,42 @@ export async function saveThreadSubject(
 }
 
 /** `id` is any text, which may be the complete ID of a run or an incident. */
-export async function findSubjectById(store: Store, id: string): Promise<ThreadSubject | null> {
-  const run = RUN_ID_PATTERN.test(id) ? await store.findRun(requireRunId(id)) : null;
+export function findSubjectById(store: Store, id: string): ThreadSubject | null {
+  const run = RUN_ID_PATTERN.test(id) ? store.findRun(requireRunId(id)) : null;
   if (run !== null) return { cluster: run.cluster, run: id };
-  const incident = INCIDENT_ID_PATTERN.test(id) ? await store.findIncident(requireIncidentId(id)) : null;
+  const incident = INCIDENT_ID_PATTERN.test(id) ? store.findIncident(requireIncidentId(id)) : null;
   return incident === null ? null : { cluster: incident.cluster, incident: id };
 }
 
-async function findThreadSubject(
+function findThreadSubject(
   store: Store,
   { platform, channel, thread }: Address,
-): Promise<ThreadSubject | typeof SEVERAL_CLUSTERS | null> {
+): ThreadSubject | typeof SEVERAL_CLUSTERS | null {
   if (thread === null) return null;
-  const card = await store.findCardAt({ platform, channel, externalId: thread });
+  const card = store.findCardAt({ platform, channel, externalId: thread });
   if (card !== null) return findCardSubject(store, card.subject);
-  const saved = await store.getMeta(META_KEYS.threadSubject(platform, channel, thread));
+  const saved = store.getMeta(META_KEYS.threadSubject(platform, channel, thread));
   return saved === null ? null : THREAD_SUBJECT.or(z.literal(SEVERAL_CLUSTERS)).parse(JSON.parse(saved));
 }
 
-async function findCardSubject(store: Store, subject: CardSubject): Promise<ThreadSubject | null> {
+function findCardSubject(store: Store, subject: CardSubject): ThreadSubject | null {
   if (subject.kind === 'run') return findSubjectById(store, subject.run);
   if (subject.kind === 'incident') return findSubjectById(store, subject.incident);
-  const entry = await store.findTimelineEntry(subject.sequence);
+  const entry = store.findTimelineEntry(subject.sequence);
   if (entry === null || entry.cluster === null) return null;
   return { cluster: entry.cluster, run: entry.run ?? undefined, incident: entry.incident ?? undefined };
 }
 
-async function loadThreadPlace(store: Store, subject: ThreadSubject): Promise<Place> {
+function loadThreadPlace(store: Store, subject: ThreadSubject): Place {
   const place: Place = { ...UNBOUND, kind: 'thread', clusters: [subject.cluster] };
   if (subject.run !== undefined) {
     const id = requireRunId(subject.run);
-    const run = await store.findRun(id);
+    const run = store.findRun(id);
     return { ...place, run: id, incident: run?.incident ?? null, onlyRuns: [id] };
   }
   if (subject.incident === undefined) return place;
   const id = requireIncidentId(subject.incident);
-  const incident = await store.findIncident(id);
+  const incident = store.findIncident(id);
   const isOpen = incident !== null && incident.state !== 'resolved';
   return { ...place, incident: id, onlyRuns: isOpen ? null : (incident?.runs ?? []) };
 }

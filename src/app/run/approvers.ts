@@ -94,7 +94,7 @@ export async function loadApprovalValidity(
   if (cluster === undefined) return { counting: [], lapsed: [] };
   const now = deps.clock.nowMs();
   const isRecent = ({ at }: ApprovalRecord): boolean => at <= now && now - at < cluster.approvals.expiresMs;
-  const stored = await listApprovals(deps, run, scope);
+  const stored = listApprovals(deps, run, scope);
   const approvals = stored
     .filter(({ record }) => scope !== 'renewed' || isRecent(record))
     .map((one) => loadApprover(deps, one, { trustsRecord: scope === 'all' || isRecent(one.record) }));
@@ -111,14 +111,10 @@ export async function checkApprovals(deps: ApproverDeps, run: Run, scope: Approv
  * Lists a run's approvals in `scope`. Renewals (approvals to continue a paused run) come newest first, so that a user's
  * later break-glass approval takes precedence.
  */
-async function listApprovals(
-  { store }: ApproverDeps,
-  run: Run,
-  scope: ApprovalScope,
-): Promise<readonly StoredApproval[]> {
+function listApprovals({ store }: ApproverDeps, run: Run, scope: ApprovalScope): readonly StoredApproval[] {
   const original = run.approvals.map((record) => ({ record, key: META_KEYS.approver(run.id, record.by) }));
   if (run.startedAt === null) return scope === 'renewed' ? [] : original;
-  const entries = await store.listTimeline({ run: run.id });
+  const entries = store.listTimeline({ run: run.id });
   const first = scope === 'renewed' ? entries.findLastIndex(voidsRenewals) + 1 : 0;
   const renewals = entries.slice(first).flatMap(({ says, actor, happenedAt: at }): readonly StoredApproval[] => {
     const renewal = says?.find((one) => one.code === 'reapproved');
@@ -142,7 +138,7 @@ async function loadApprover(
   { record, key }: StoredApproval,
   { trustsRecord }: { readonly trustsRecord: boolean },
 ): Promise<GivenApproval> {
-  const text = await store.getMeta(key);
+  const text = store.getMeta(key);
   if (text === null) return { record, person: null };
   // Throw if the stored approver is corrupt, so that no run starts on an approval whose approver is unknown.
   const person = PERSON.parse(parseJson(text));

@@ -80,12 +80,12 @@ export async function chooseRun(ctx: CommandContext, selector: RunSelector): Pro
   const scope = findClusterScope(ctx, selector.id);
   if (selector.id !== null && scope === null) {
     if (selector.id !== LAST_RUN) return chooseRunById(ctx, selector.id, selector.command);
-    const recent = await listRecentSummaries(ctx);
+    const recent = listRecentSummaries(ctx);
     const local = recent.filter(({ cluster }) => includesCluster(toReadingPlace(ctx.place), cluster));
-    const [newest] = await loadListedRuns(ctx, local.slice(0, 1));
+    const [newest] = loadListedRuns(ctx, local.slice(0, 1));
     if (newest !== undefined) return ok(newest);
   }
-  return chooseOnlyMatch(ctx, await listRecentRuns(ctx, selector.acceptedStates), selector, scope);
+  return chooseOnlyMatch(ctx, listRecentRuns(ctx, selector.acceptedStates), selector, scope);
 }
 
 function findClusterScope(ctx: CommandContext, name: string | null): RunScope | null {
@@ -94,14 +94,10 @@ function findClusterScope(ctx: CommandContext, name: string | null): RunScope | 
 }
 
 /** `id` is a complete ID or a prefix. */
-export async function chooseRunById(
-  ctx: CommandContext,
-  id: string,
-  command: string,
-): Promise<Result<Run, RenderedMessage>> {
-  const exact = await findVisibleRun(ctx, id);
+export function chooseRunById(ctx: CommandContext, id: string, command: string): Result<Run, RenderedMessage> {
+  const exact = findVisibleRun(ctx, id);
   if (exact !== null) return ok(exact);
-  const found = await findByPrefix(ctx, id, command);
+  const found = findByPrefix(ctx, id, command);
   if (
     !found.ok ||
     id.length >= MIN_FOREIGN_PREFIX ||
@@ -131,15 +127,13 @@ export async function chooseRunWithText(
     return chosen.ok ? ok({ run: chosen.value, freeText }) : chosen;
   }
   await expireOverdueRuns(ctx);
-  const named = await findVisibleRun(ctx, trimPunctuation(freeText.split(/\s/, 1)[0] ?? '').toLowerCase());
-  const ids = [
-    ...new Set([...(await listRecentSummaries(ctx)), ...(named === null ? [] : [named])].map(({ id }) => id)),
-  ];
+  const named = findVisibleRun(ctx, trimPunctuation(freeText.split(/\s/, 1)[0] ?? '').toLowerCase());
+  const ids = [...new Set([...listRecentSummaries(ctx), ...(named === null ? [] : [named])].map(({ id }) => id))];
   const first = parseLeadingId('run', freeText, ids);
-  const leadingRun = first?.kind === 'id' ? await findVisibleRun(ctx, first.id) : null;
+  const leadingRun = first?.kind === 'id' ? findVisibleRun(ctx, first.id) : null;
   if (first?.kind === 'id' && leadingRun !== null) return ok({ run: leadingRun, freeText: first.rest });
   if (first?.kind === 'unknown') return err(unknownRunError(first.typed, first.near, selector.command));
-  const chosen = chooseByText(ctx, await listRecentRuns(ctx, selector.acceptedStates), selector, freeText);
+  const chosen = chooseByText(ctx, listRecentRuns(ctx, selector.acceptedStates), selector, freeText);
   if (!chosen.ok) return chosen;
   const other = findIdsInText('run', freeText, ids).find((id) => id !== chosen.value.id);
   return other === undefined
@@ -215,15 +209,15 @@ export async function chooseRunToWaitFor(
   const chosen = await chooseRun({ ...ctx, place }, { id, acceptedStates: fits, command: 'wait' });
   const scope = findClusterScope(ctx, id);
   if (chosen.ok || (id !== null && scope === null)) return chosen;
-  const runs = (await listRecentSummaries(ctx)).filter((run) => scope?.includes(run) ?? includesRun(place, run));
-  const [newest] = await loadListedRuns(ctx, runs.slice(0, 1));
+  const runs = listRecentSummaries(ctx).filter((run) => scope?.includes(run) ?? includesRun(place, run));
+  const [newest] = loadListedRuns(ctx, runs.slice(0, 1));
   return newest !== undefined && runs.every((run) => isEnded(run.state)) ? ok(newest) : chosen;
 }
 
-async function findByPrefix(ctx: CommandContext, id: string, command: string): Promise<Result<Run, RenderedMessage>> {
-  const runs = await listVisibleSummaries(ctx);
+function findByPrefix(ctx: CommandContext, id: string, command: string): Result<Run, RenderedMessage> {
+  const runs = listVisibleSummaries(ctx);
   const matching = runs.filter((run) => run.id.startsWith(id));
-  const listed = await loadListedRuns(ctx, matching.slice(0, MAX_LISTED));
+  const listed = loadListedRuns(ctx, matching.slice(0, MAX_LISTED));
   const first = listed[0];
   if (first !== undefined && matching.length === 1) return ok(first);
   if (first !== undefined) {

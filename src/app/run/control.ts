@@ -57,7 +57,7 @@ export async function abort(
   if (requested.state === 'running') ctx.deps.runs.begin(run.id);
   else await abortIdleRun(ctx, requested, by);
   outbox.kick();
-  if (isTyped) await confirmDecision(ctx, run.id, formatAbortAccepted((await store.findRun(run.id)) ?? requested));
+  if (isTyped) await confirmDecision(ctx, run.id, formatAbortAccepted(store.findRun(run.id) ?? requested));
 }
 
 async function abortIdleRun(ctx: CommandContext, run: Run, by: string): Promise<void> {
@@ -131,7 +131,7 @@ export async function wait(ctx: CommandContext, run: Run): Promise<void> {
   ctx.deps.outbox.kick();
   await waitForRun(ctx, run.id);
   if (ctx.detached.aborted) return postDetached(ctx, run);
-  const current = (await ctx.deps.store.findRun(run.id)) ?? run;
+  const current = ctx.deps.store.findRun(run.id) ?? run;
   await ctx.post({ message: runLineMessage(current), data: runData(current) });
 }
 

@@ -108,7 +108,7 @@ export async function submitForApproval(
     await refuse(ctx, submission.refusalTitle, activeRunRefusal(cluster, drafted.error));
     return false;
   }
-  const joined = incident === null || incident.isRoutine ? null : await deps.store.findOpenIncident(cluster.name);
+  const joined = incident === null || incident.isRoutine ? null : deps.store.findOpenIncident(cluster.name);
   if (joined !== null)
     await updateIncidentRecord(deps.store, joined, (owned, record) =>
       takeProblems(owned, record, listRepairable(record)),

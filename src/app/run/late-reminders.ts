@@ -11,25 +11,25 @@ import { findUnansweredCall } from '../incident/unanswered-call.ts';
 const START_FORECASTS: readonly string[] = ['starts-soon', 'start-blocked', 'start-possible'];
 
 /** False for an entry that is no reminder. */
-export async function isOutdatedReminder(store: Store, entry: TimelineEntry): Promise<boolean> {
+export function isOutdatedReminder(store: Store, entry: TimelineEntry): boolean {
   if (entry.run !== null) {
-    const run = await store.findRun(entry.run);
+    const run = store.findRun(entry.run);
     return run !== null && isOutdatedForRun(store, entry, run);
   }
-  const incident = entry.incident === null ? null : await store.findIncident(entry.incident);
+  const incident = entry.incident === null ? null : store.findIncident(entry.incident);
   return incident !== null && isOutdatedForIncident(store, entry, incident);
 }
 
-async function isOutdatedForIncident(store: Store, entry: TimelineEntry, incident: Incident): Promise<boolean> {
+function isOutdatedForIncident(store: Store, entry: TimelineEntry, incident: Incident): boolean {
   if (isReportReminder(entry)) return incident.state !== 'resolved' || Boolean(incident.writeUp?.saved);
   // The notice of a relapse also says what has happened, so an acknowledgment does not replace it.
   if (!isAlertReminder(entry)) return asksForAcknowledgment(entry) && incident.state === 'resolved';
-  const call = await findUnansweredCall(store, incident);
+  const call = findUnansweredCall(store, incident);
   if (call === null || call.sequence > entry.sequence) return true;
   return isFollowed(store, entry, { incident: incident.id, kind: 'watch-said' }, isAlertReminder);
 }
 
-async function isOutdatedForRun(store: Store, entry: TimelineEntry, { id: run, state }: Run): Promise<boolean> {
+function isOutdatedForRun(store: Store, entry: TimelineEntry, { id: run, state }: Run): boolean {
   const code = entry.says?.[0]?.code;
   if (entry.kind === 'approval-asked')
     return code === 'still-waits' && isByLockstep(entry) && state !== 'awaiting-approval';
@@ -40,13 +40,13 @@ async function isOutdatedForRun(store: Store, entry: TimelineEntry, { id: run, s
   return false;
 }
 
-async function isFollowed(
+function isFollowed(
   store: Store,
   { sequence }: TimelineEntry,
   query: TimelineQuery,
   replaces: (later: TimelineEntry) => boolean,
-): Promise<boolean> {
-  return (await store.listTimeline({ ...query, after: sequence })).some(replaces);
+): boolean {
+  return store.listTimeline({ ...query, after: sequence }).some(replaces);
 }
 
 function isStartForecast({ says }: TimelineEntry): boolean {

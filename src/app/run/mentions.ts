@@ -29,12 +29,12 @@ export function getRequesterMentions(cluster: ClusterConfig | undefined, run: Ru
 }
 
 /** Returns the requester, the lead of the cluster's incident and those in `notify`, for a run that has stopped by itself. */
-export async function loadStoppedRunMentions(
+export function loadStoppedRunMentions(
   store: AppDeps['store'],
   cluster: ClusterConfig | undefined,
   { requestedBy }: Run,
-): Promise<readonly string[]> {
-  const leads = await loadCurrentLeadMentions(store, cluster);
+): readonly string[] {
+  const leads = loadCurrentLeadMentions(store, cluster);
   return limitMentions([...listChatAccounts(cluster, requestedBy), ...leads, ...getIncidentMentions(cluster)]);
 }
 
@@ -58,32 +58,29 @@ export function getApproverMentions(
  * Returns the incident's lead and those in `notify`. In a shared outage, one incident mentions the people of all clusters,
  * and the others mention nobody.
  */
-export async function loadIncidentMentions(
+export function loadIncidentMentions(
   deps: Pick<AppDeps, 'store' | 'clusters'>,
   cluster: string | null,
-): Promise<readonly string[]> {
-  const outage = await findOngoingOutage(deps.store, cluster);
+): readonly string[] {
+  const outage = findOngoingOutage(deps.store, cluster);
   if (outage !== undefined && outage.lead !== cluster && outage.clusters.includes(cluster ?? '')) return [];
   const affected = deps.clusters.filter(
     ({ name }) => name === cluster || (outage?.lead === cluster && isPartOf(outage, name)),
   );
   const own = affected.find(({ name }) => name === cluster);
-  return limitMentions([...(await loadCurrentLeadMentions(deps.store, own)), ...affected.flatMap(getIncidentMentions)]);
+  return limitMentions([...loadCurrentLeadMentions(deps.store, own), ...affected.flatMap(getIncidentMentions)]);
 }
 
-async function loadCurrentLeadMentions(
-  store: AppDeps['store'],
-  cluster: ClusterConfig | undefined,
-): Promise<readonly string[]> {
-  const incident = cluster === undefined ? null : await store.findOpenIncident(cluster.name);
+function loadCurrentLeadMentions(store: AppDeps['store'], cluster: ClusterConfig | undefined): readonly string[] {
+  const incident = cluster === undefined ? null : store.findOpenIncident(cluster.name);
   return loadLeadMentions(store, cluster, incident);
 }
 
-export async function loadLeadMentions(
+export function loadLeadMentions(
   store: AppDeps['store'],
   cluster: ClusterConfig | undefined,
   incident: Incident | null,
-): Promise<readonly string[]> {
-  const lead = incident === null ? null : await findLeadAccount(store, incident);
+): readonly string[] {
+  const lead = incident === null ? null : findLeadAccount(store, incident);
   return lead === null ? [] : listChatAccounts(cluster, lead);
 }

@@ -38,12 +38,12 @@ export async function requestOperation<N extends Operation>(
     operation: request.name,
     refusalTitle,
     // Routine work opens no incident, but joins an ongoing one if it ends with members online.
-    async findIncident(diagnosis, { baseline }) {
+    findIncident(diagnosis, { baseline }) {
       if (declaresDead(request.name)) return loadIncidentDetails(ctx.deps.store, cluster.name, diagnosis);
-      const incident = await ctx.deps.store.findOpenIncident(cluster.name);
+      const incident = ctx.deps.store.findOpenIncident(cluster.name);
       const isOngoing = incident !== null && incident.state !== 'mitigated';
       return isOngoing && baseline.targets.length > 0
-        ? { ...(await loadIncidentDetails(ctx.deps.store, cluster.name, diagnosis)), isRoutine: true }
+        ? { ...loadIncidentDetails(ctx.deps.store, cluster.name, diagnosis), isRoutine: true }
         : null;
     },
     listChoices: (result) => listModeChoices(result, request, options),

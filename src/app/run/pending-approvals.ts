@@ -18,7 +18,7 @@ export async function expirePlans(deps: Deps): Promise<void> {
 
 /** Ends a repair that still awaits approval when its outage is over, so that no approver is called for it. */
 export async function withdrawRepairPlan({ store, clock }: Omit<Deps, 'outbox'>, cluster: ClusterName): Promise<void> {
-  const run = await store.findActiveRun(cluster);
+  const run = store.findActiveRun(cluster);
   if (run?.state !== 'awaiting-approval' || run.plan.isRepair !== true) return;
   const at = clock.nowMs();
   const explanation = [
@@ -34,7 +34,7 @@ export async function withdrawRepairPlan({ store, clock }: Omit<Deps, 'outbox'>,
 export async function processPendingApprovals(deps: Deps): Promise<void> {
   const now = deps.clock.nowMs();
   await expirePlans(deps);
-  const waiting = await deps.store.listRuns({ states: ['awaiting-approval'] });
+  const waiting = deps.store.listRuns({ states: ['awaiting-approval'] });
   const halfExpired = waiting.filter(({ createdAt, expiresAt }) => now - createdAt >= (expiresAt - createdAt) / 2);
   const reminded = await Promise.all(halfExpired.map((run) => remind(deps, run, now)));
   if (reminded.includes(true)) deps.outbox.kick();
@@ -44,7 +44,7 @@ export async function processPendingApprovals(deps: Deps): Promise<void> {
  * Posts a reminder that the run awaits approval. Returns false if this or an earlier process has already posted one.
  */
 async function remind({ store }: Deps, run: Run, now: number): Promise<boolean> {
-  const requests = (await store.listTimeline({ run: run.id })).filter(({ kind }) => kind === 'approval-asked');
+  const requests = store.listTimeline({ run: run.id }).filter(({ kind }) => kind === 'approval-asked');
   if (requests.some(isByLockstep)) return false;
   const events = [{ code: 'still-waits', run: run.id, leftMs: run.expiresAt - now }] as const;
   const about = { cluster: run.cluster, run: run.id, incident: run.incident, member: null };

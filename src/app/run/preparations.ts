@@ -123,7 +123,7 @@ export async function abortPreparation(ctx: CommandContext, cluster: ClusterConf
 export async function abortOnlyPreparation(ctx: CommandContext): Promise<void> {
   const [first, ...others] = listPreparingHere(ctx);
   if (first === undefined) return;
-  const open = (await listRecentRuns(ctx)).filter((run) => !isEnded(run.state) && includesRun(ctx.place, run));
+  const open = listRecentRuns(ctx).filter((run) => !isEnded(run.state) && includesRun(ctx.place, run));
   if (others.length + open.length === 0) return abortPreparation(ctx, first);
   const reason = {
     code: 'ambiguous-run',

@@ -45,8 +45,6 @@ export async function saveRecommendation(store: Store, run: RunId, recommendatio
   await store.setMeta(META_KEYS.recommendation(run), JSON.stringify(recommendation));
 }
 
-export async function findRecommendation(store: Store, run: RunId): Promise<Recommendation> {
-  return (
-    RECOMMENDATION.safeParse(parseJson(await store.getMeta(META_KEYS.recommendation(run)))).data ?? NO_RECOMMENDATION
-  );
+export function findRecommendation(store: Store, run: RunId): Recommendation {
+  return RECOMMENDATION.safeParse(parseJson(store.getMeta(META_KEYS.recommendation(run)))).data ?? NO_RECOMMENDATION;
 }

@@ -12,9 +12,8 @@ export async function recordRestart(
   const { store, clock, codeVersion } = deps;
   const entries: NewTimelineEntry[] = [];
   for (const { name } of deps.clusters) {
-    const run = await store.findActiveRun(name);
-    const isInvolved =
-      (await store.findOpenIncident(name)) !== null || run?.state === 'running' || run?.state === 'paused';
+    const run = store.findActiveRun(name);
+    const isInvolved = store.findOpenIncident(name) !== null || run?.state === 'running' || run?.state === 'paused';
     if (!isInvolved) continue;
     const runState = run === null ? null : { id: run.id, state: run.state };
     const events = [{ code: 'lockstep-started', version: codeVersion, run: runState }] as const;

@@ -50,7 +50,7 @@ export async function recoverAgain(ctx: CommandContext, { id, cluster, strategy,
     const values = { at: repeatStartTime(plan), reason, 'dry-run': false };
     return requestOperation(ctx, requireCluster(ctx.deps, cluster), plan.operation, values);
   }
-  const { recommended } = await findRecommendation(ctx.deps.store, id);
+  const { recommended } = findRecommendation(ctx.deps.store, id);
   const to = plan.to ?? null;
   const of = plan.undoes?.run ?? null;
   return recover(ctx, requireCluster(ctx.deps, cluster), {
@@ -69,7 +69,7 @@ export async function recover(ctx: CommandContext, cluster: ClusterConfig, reque
   const title = formatRefusedCommandTitle('recover', cluster.name);
   const refusal = (await checkBeforeProbe(ctx, cluster, request)) ?? checkRollbackOption(cluster, request);
   if (refusal !== null) return refuse(ctx, title, refusal);
-  const undo = request.of === null ? ok(null) : await findRollbackTarget(ctx, cluster, request.of);
+  const undo = request.of === null ? ok(null) : findRollbackTarget(ctx, cluster, request.of);
   if (!undo.ok) {
     await ctx.replyPrivately(undo.error);
     return;

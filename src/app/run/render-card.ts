@@ -50,11 +50,11 @@ export function createCardRenderer(deps: RenderDeps): CardPresenter {
     async render(subject, platform) {
       switch (subject.kind) {
         case 'run': {
-          const run = await deps.store.findRun(subject.run);
+          const run = deps.store.findRun(subject.run);
           return run === null ? null : withTopic(deps, await renderRun(deps, run, platform), run.id, run.incident);
         }
         case 'incident': {
-          const incident = await deps.store.findIncident(subject.incident);
+          const incident = deps.store.findIncident(subject.incident);
           if (incident === null) return null;
           const view = await loadIncidentView(deps, incident, platform);
           // A console follows a run through the run's own card.
@@ -62,7 +62,7 @@ export function createCardRenderer(deps: RenderDeps): CardPresenter {
             platform === 'console' && (view.run?.state === 'approved' || view.run?.state === 'running');
           // A card that follows that of a shared outage comes with a message that mentions people.
           const isCall = incident.state === 'open' && view.owned.isGrouped !== true;
-          const mentioned = isCall ? await loadIncidentMentions(deps, incident.cluster) : [];
+          const mentioned = isCall ? loadIncidentMentions(deps, incident.cluster) : [];
           return withTopic(
             deps,
             {
@@ -76,7 +76,7 @@ export function createCardRenderer(deps: RenderDeps): CardPresenter {
           );
         }
         case 'timeline-entry': {
-          const entry = await deps.store.findTimelineEntry(subject.sequence);
+          const entry = deps.store.findTimelineEntry(subject.sequence);
           if (entry === null) return null;
           const rendered = await renderEntry(deps, entry, platform);
           return rendered === null ? null : withTopic(deps, rendered, entry.run, entry.incident);
@@ -89,15 +89,15 @@ export function createCardRenderer(deps: RenderDeps): CardPresenter {
 }
 
 /** Names the message's thread after its incident or, for a run outside any incident, after the run. */
-async function withTopic(
+function withTopic(
   { store }: RenderDeps,
   rendered: RenderedMessage,
   runId: RunId | null,
   incidentId: IncidentId | null,
-): Promise<RenderedMessage> {
-  const run = runId === null ? null : await store.findRun(runId);
+): RenderedMessage {
+  const run = runId === null ? null : store.findRun(runId);
   const id = run === null ? incidentId : run.incident;
-  const incident = id === null ? null : await store.findIncident(id);
+  const incident = id === null ? null : store.findIncident(id);
   const topic = incident === null ? run && formatRunTopic(run) : formatIncidentTopic(incident);
   return topic === null ? rendered : { ...rendered, message: { ...rendered.message, topic } };
 }
@@ -135,12 +135,12 @@ function buildIncidentCardActions(
 }
 
 /** The run's buttons are joined by Acknowledge if the run does not answer the last call. */
-async function loadRunCardActions(
+function loadRunCardActions(
   { store, tokenKey }: RenderDeps,
   incident: Incident,
   runActions: readonly Action[],
-): Promise<readonly Action[]> {
-  if ((await findUnansweredCall(store, incident)) === null) return runActions;
+): readonly Action[] {
+  if (findUnansweredCall(store, incident) === null) return runActions;
   return [buildIncidentAction(tokenKey, incident, 'acknowledge'), ...runActions];
 }
 
@@ -160,16 +160,16 @@ async function renderRun(deps: RenderDeps, run: Run, platform: Platform): Promis
     return { message, data: runData(run), ...(run.state === 'running' ? { interim: true } : {}) };
   }
   return {
-    message: planMessage({ ...plan, outage: await findOutageTitle(deps, run) }),
+    message: planMessage({ ...plan, outage: findOutageTitle(deps, run) }),
     data: run.approvals.length === 0 ? planData(plan) : runData(run),
     calls: getApproverMentions(findCluster(deps, run.cluster), run, deps.clock.nowMs()),
   };
 }
 
 /** The approver's notification is that of the run's card, so it must say what is down. */
-async function findOutageTitle({ store }: RenderDeps, { incident, cluster }: Run): Promise<string | undefined> {
+function findOutageTitle({ store }: RenderDeps, { incident, cluster }: Run): string | undefined {
   if (incident === null) return undefined;
-  const { record, headline } = await loadRecord(store, cluster);
+  const { record, headline } = loadRecord(store, cluster);
   return listProblems(record).some(({ isAlert }) => isAlert) ? headline?.text : undefined;
 }
 
@@ -186,35 +186,35 @@ function belongsOnCard({ state, startedAt, plan }: Run, { problems }: IncidentRe
 async function loadIncidentView(deps: RenderDeps, incident: Incident, platform: Platform): Promise<IncidentView> {
   const { store } = deps;
   const newest = incident.runs.at(-1);
-  const newestRun = newest === undefined ? null : await store.findRun(newest);
-  const owned = await loadIncidentRecord(store, incident);
+  const newestRun = newest === undefined ? null : store.findRun(newest);
+  const owned = loadIncidentRecord(store, incident);
   const run = newestRun !== null && belongsOnCard(newestRun, owned) ? newestRun : null;
-  const { record, members: snapshot, ...stored } = await loadRecord(store, incident.cluster);
+  const { record, members: snapshot, ...stored } = loadRecord(store, incident.cluster);
   // A run that has brought LXD back has changed what the last probe found. Its verification is the next probe.
   const isOutdated = ((newestRun && findDaemonBackTime(newestRun)) ?? 0) > (snapshot?.at ?? 0);
   const probe = isOutdated || incident.state === 'resolved' ? null : snapshot;
   const next = probe === null || run !== null ? undefined : stored.next;
-  const outage = probe === null ? undefined : await findOngoingOutage(store, incident.cluster);
+  const outage = probe === null ? undefined : findOngoingOutage(store, incident.cluster);
   // A console prints the run's own approval card directly below.
   const isRepeated = platform === 'console' && run !== null && isPending(run);
   const plan = run === null || isRepeated ? null : await findPlanView(deps, run, platform);
-  const related = await findRelatedRun(store, incident);
+  const related = findRelatedRun(store, incident);
   const hasAlert = listOpenProblems(owned).some(({ wasAlert }) => wasAlert);
   const actions =
     run === null
       ? buildIncidentCardActions(deps, incident, { next: next?.command, hasAlert })
-      : await loadRunCardActions(deps, incident, plan?.actions ?? buildRunActions(deps.tokenKey, run));
+      : loadRunCardActions(deps, incident, plan?.actions ?? buildRunActions(deps.tokenKey, run));
   return {
     incident,
     headline: probe === null ? undefined : stored.headline,
     problems: probe === null ? [] : selectProblems(owned, record),
     impact: probe === null ? null : summarizeImpact(record),
     next: next && { ...next, button: describeButton(next) },
-    latestNote: await findLatestNote(store, incident),
+    latestNote: findLatestNote(store, incident),
     related: related && { run: related, affected: record.instances },
     shared: outage?.lead === incident.cluster && listOpenProblems(owned).every(isOnlyLossOfSight) ? outage : undefined,
     owned,
-    runs: incident.state === 'resolved' ? await loadRuns(store, [], incident.runs) : [],
+    runs: incident.state === 'resolved' ? loadRuns(store, [], incident.runs) : [],
     run,
     plan,
     now: deps.clock.nowMs(),
@@ -233,7 +233,7 @@ function findPlanView(deps: RenderDeps, run: Run, platform: Platform): Promise<P
  * is needed.
  */
 export async function loadPlanView(deps: RenderDeps, run: Run, platform: Platform): Promise<PlanView> {
-  const recommendation = await findRecommendation(deps.store, run.id);
+  const recommendation = findRecommendation(deps.store, run.id);
   const cluster = findCluster(deps, run.cluster);
   const renewal = findApprovalRequest(run);
   const { counting, lapsed } = await loadApprovalValidity(deps, run, getApprovalScope(run));

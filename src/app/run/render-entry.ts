@@ -46,19 +46,19 @@ export async function renderEntry(
   entry: TimelineEntry,
   platform: Platform,
 ): Promise<RenderedMessage | null> {
-  if (await isOutdatedReminder(deps.store, entry)) return null;
-  const pkg = await loadPackaging(deps.store, entry.cluster);
-  const run = (entry.run === null ? null : await deps.store.findRun(entry.run)) ?? undefined;
+  if (isOutdatedReminder(deps.store, entry)) return null;
+  const pkg = loadPackaging(deps.store, entry.cluster);
+  const run = (entry.run === null ? null : deps.store.findRun(entry.run)) ?? undefined;
   const actions = asksForAcknowledgment(entry)
-    ? await loadAcknowledgeActions(deps, entry, platform)
+    ? loadAcknowledgeActions(deps, entry, platform)
     : buildActions(deps, entry, platform);
-  const view = { entry, run, impact: await loadImpact(deps, entry), actions };
+  const view = { entry, run, impact: loadImpact(deps, entry), actions };
   return {
     message:
       (platform === 'console' ? null : warningMessage(view)) ??
       (entry.kind === 'watch-said' ? alertMessage : eventMessage)(view, pkg),
     data: null,
-    calls: await loadMentions(deps, entry, run),
+    calls: loadMentions(deps, entry, run),
     ...(postsReport(entry) ? await renderReport(deps, entry) : {}),
     // The card of the run or the incident also shows the event.
     ...(entry.run === null && entry.incident === null ? {} : { interim: true }),
@@ -66,14 +66,14 @@ export async function renderEntry(
 }
 
 /** The message about a new problem names the affected instances, unless the incident's card has just done so. */
-async function loadImpact({ store }: RenderDeps, entry: TimelineEntry): Promise<string | null> {
+function loadImpact({ store }: RenderDeps, entry: TimelineEntry): string | null {
   const { incident, sequence } = entry;
   if (incident === null || !['watch-said', 'incident-opened'].includes(entry.kind)) return null;
-  const entries = await store.listTimeline({ incident, until: sequence, limit: MAX_FILE_ENTRIES });
+  const entries = store.listTimeline({ incident, until: sequence, limit: MAX_FILE_ENTRIES });
   const impact = findUnreportedImpact(entries, entry);
   if (impact === null) return null;
   const alerted = entries.filter(({ recordedAt }) => recordedAt === entry.recordedAt).map(({ finding }) => finding);
-  const problems = entry.cluster === null ? [] : (await loadRecord(store, entry.cluster)).record.problems;
+  const problems = entry.cluster === null ? [] : loadRecord(store, entry.cluster).record.problems;
   return formatImpact(
     omitNamedInstances(
       impact,
@@ -90,9 +90,9 @@ async function renderReport(
   deps: RenderDeps,
   entry: TimelineEntry,
 ): Promise<Pick<RenderedMessage, 'files' | 'quotes'>> {
-  const incident = entry.incident === null ? null : await deps.store.findIncident(entry.incident);
+  const incident = entry.incident === null ? null : deps.store.findIncident(entry.incident);
   if (incident === null) return {};
-  const subject = await loadIncidentSubject(deps, incident);
+  const subject = loadIncidentSubject(deps, incident);
   const file = await renderExportFile({}, subject, 'html');
   const caption = TIMELINE_CARD.report(formatTimelineSubject('incident', incident.id));
   const quotes = listQuotes(subject.entries.map((ordered) => ordered.entry));
@@ -100,15 +100,15 @@ async function renderReport(
 }
 
 /** In a shared outage, Acknowledge is that of the card that stands for all its clusters. */
-async function loadAcknowledgeActions(
+function loadAcknowledgeActions(
   deps: RenderDeps,
   { cluster, incident }: TimelineEntry,
   platform: Platform,
-): Promise<readonly Action[]> {
+): readonly Action[] {
   if (platform === 'console' || cluster === null || incident === null) return [];
   const { store, tokenKey } = deps;
-  const shown = findCluster(deps, (await findOngoingOutage(store, cluster))?.lead ?? '');
-  const lead = shown === undefined ? null : await store.findOpenIncident(shown.name);
+  const shown = findCluster(deps, findOngoingOutage(store, cluster)?.lead ?? '');
+  const lead = shown === undefined ? null : store.findOpenIncident(shown.name);
   const acknowledge =
     lead?.state === 'open'
       ? [buildIncidentAction(tokenKey, lead, 'acknowledge', 'primary')]
@@ -146,15 +146,15 @@ function buildActions(deps: RenderDeps, entry: TimelineEntry, platform: Platform
  * joined by a new alert mentions the cluster's `notify` list again, as does any other reminder. A pause or an alert that
  * is over when its message is delivered mentions nobody.
  */
-async function loadMentions(deps: RenderDeps, entry: TimelineEntry, run: Run | undefined): Promise<readonly string[]> {
+function loadMentions(deps: RenderDeps, entry: TimelineEntry, run: Run | undefined): readonly string[] {
   const cluster = entry.cluster === null ? undefined : findCluster(deps, entry.cluster);
   if (run !== undefined && reportsPause(entry))
     return run.state === 'paused' ? loadStoppedRunMentions(deps.store, cluster, run) : [];
-  const incident = entry.incident === null ? null : await deps.store.findIncident(entry.incident);
+  const incident = entry.incident === null ? null : deps.store.findIncident(entry.incident);
   if (isReportReminder(entry)) return loadLeadMentions(deps.store, cluster, incident);
   if (run === undefined && incident?.state === 'resolved') return [];
   if (isAlertReminder(entry))
-    return loadIncidentMentions(deps, (await findOngoingOutage(deps.store, entry.cluster))?.lead ?? entry.cluster);
+    return loadIncidentMentions(deps, findOngoingOutage(deps.store, entry.cluster)?.lead ?? entry.cluster);
   if (entry.kind === 'incident-worsened' || entry.kind === 'incident-reopened')
     return loadIncidentMentions(deps, entry.cluster);
   if (entry.says?.some((event) => 'mentions' in event || (event.code === 'trouble' && 'change' in event)) === true)

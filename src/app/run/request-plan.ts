@@ -69,7 +69,7 @@ export async function checkBeforeProbe(
   const roleRefusal = findRoleRefusal(ctx.person, 'operate', cluster);
   if (roleRefusal !== null) return roleRefusal;
   await expireOverdueRuns(ctx);
-  const open = dryRun ? [] : await ctx.deps.store.listRuns({ cluster: cluster.name, states: OPEN_STATES });
+  const open = dryRun ? [] : ctx.deps.store.listRuns({ cluster: cluster.name, states: OPEN_STATES });
   // The start times are compared when the run is stored.
   const follows = at === null ? undefined : findPrecedingUpgrade(open, type, Infinity)?.id;
   const blocking = findBlockingRun(open, { type, follows, isScheduled: at !== null, at: ctx.deps.clock.nowMs() });
@@ -107,7 +107,7 @@ export async function requestPlan(
   const plan =
     startsAt.value === null
       ? markRepair(answer.plan, inspection.diagnosis)
-      : await schedule(deps.store, answer.plan, startsAt.value);
+      : schedule(deps.store, answer.plan, startsAt.value);
   const { plan: covered, card: rollout } = await loadRolloutContext(ctx, cluster, plan);
   const planned = { ...answer, plan: covered };
   const compiled = compilePlan(planned.plan);
@@ -130,8 +130,8 @@ export async function requestPlan(
   }
 }
 
-async function schedule(store: Store, plan: Plan, startsAt: number): Promise<Plan> {
-  const open = await store.listRuns({ cluster: plan.cluster, states: OPEN_STATES });
+function schedule(store: Store, plan: Plan, startsAt: number): Plan {
+  const open = store.listRuns({ cluster: plan.cluster, states: OPEN_STATES });
   const upgrade = findPrecedingUpgrade(open, plan.strategy, startsAt);
   return { ...(upgrade === undefined ? plan : followUpgrade(plan, upgrade)), startsAt };
 }

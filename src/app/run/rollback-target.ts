@@ -19,12 +19,12 @@ import { findPreviousRevision } from '../../domain/plan/plan.ts';
 
 const ROLLBACK_STATES = listPredecessorStates('rolled-back');
 
-export async function findRollbackTarget(
+export function findRollbackTarget(
   ctx: CommandContext,
   cluster: ClusterConfig,
   runId: string,
-): Promise<Result<RollbackTarget, RenderedMessage>> {
-  const chosen = await chooseRunById(ctx, runId, 'runs');
+): Result<RollbackTarget, RenderedMessage> {
+  const chosen = chooseRunById(ctx, runId, 'runs');
   if (!chosen.ok) return chosen;
   const run = chosen.value;
   const blocker = findRollbackBlocker(run, cluster);

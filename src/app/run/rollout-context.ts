@@ -46,11 +46,11 @@ export async function loadRolloutContext(
   if (!followsFirstCluster(plan)) return { plan };
   const { upgrade, startsAt, strategy } = plan;
   const first = findCluster(ctx.deps, cluster.upgradeAfter ?? '');
-  const elsewhere = upgrade === undefined ? [] : await listWarningsFromElsewhere(ctx, cluster, upgrade);
+  const elsewhere = upgrade === undefined ? [] : listWarningsFromElsewhere(ctx, cluster, upgrade);
   if (first === undefined) return { plan, card: { warnings: elsewhere } };
 
-  const change = await loadRolloutChange(ctx.deps.store, plan, ctx.deps.clock.nowMs());
-  const evidence = await loadRolloutEvidence(ctx.deps, await probeCluster(ctx, first, REPORT_POLICY));
+  const change = loadRolloutChange(ctx.deps.store, plan, ctx.deps.clock.nowMs());
+  const evidence = loadRolloutEvidence(ctx.deps, await probeCluster(ctx, first, REPORT_POLICY));
   const resolved = listIncidentsSinceChange(change, evidence).filter(({ state }) => state === 'resolved');
   const knownIncidents = resolved.map(({ id, reopens }) => ({ id, reopens }));
   const warnings = [
@@ -74,24 +74,24 @@ function listObstacleWarnings(
   return isExpected(obstacle, rollout, evidence) ? [] : [formatScheduledRolloutWarning(first, obstacle, type)];
 }
 
-async function listWarningsFromElsewhere(
+function listWarningsFromElsewhere(
   ctx: CommandContext,
   cluster: ClusterConfig,
   upgrade: UpgradeFacts,
-): Promise<readonly string[]> {
+): readonly string[] {
   const others = visibleClusters(ctx.person, ctx.deps.clusters).filter(
     ({ name }) => name !== cluster.name && name !== cluster.upgradeAfter,
   );
-  return (await Promise.all(others.map((other) => listIncidentWarnings(ctx, cluster, other, upgrade)))).flat();
+  return others.map((other) => listIncidentWarnings(ctx, cluster, other, upgrade)).flat();
 }
 
-async function listIncidentWarnings(
+function listIncidentWarnings(
   { deps }: CommandContext,
   cluster: ClusterConfig,
   other: ClusterConfig,
   upgrade: UpgradeFacts,
-): Promise<readonly string[]> {
-  const history = await loadClusterHistory(deps.store, other.name);
+): readonly string[] {
+  const history = loadClusterHistory(deps.store, other.name);
   const startedAt = findStartedUpgrade(upgrade, history)?.startedAt;
   if (startedAt == null) return [];
   const incident = history.incidents.findLast(

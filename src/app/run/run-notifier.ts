@@ -14,7 +14,7 @@ export function createRunNotifier({
   log,
 }: Pick<AppDeps, 'store' | 'chats' | 'ids' | 'log'>): (run: RunId, warning: string) => void {
   async function notify(run: RunId, warning: string): Promise<void> {
-    const cards = await store.listCards({ kind: 'run', run });
+    const cards = store.listCards({ kind: 'run', run });
     for (const { address, externalId } of cards) {
       if (address.user !== null) continue;
       const rendered = { message: message(warning, 'warning', [text(warning)]), data: null };

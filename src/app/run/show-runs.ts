@@ -24,7 +24,7 @@ export async function showRuns(ctx: CommandContext, id: string | null): Promise<
   const place = ctx.place.clusters.length === 0 ? UNBOUND : ctx.place;
   const visible = visibleClusters(ctx.person, ctx.deps.clusters).map(({ name }) => name);
   const clusters = visible.filter((name) => includesCluster(place, name));
-  const { runs, hasOlder } = await loadRunList(ctx, clusters);
+  const { runs, hasOlder } = loadRunList(ctx, clusters);
   const message = runsMessage(runs, ctx.deps.clock.nowMs(), { hasOlder });
   const root = await ctx.post({ message, data: runsData(runs) });
   const only = runs[0];
@@ -38,12 +38,12 @@ interface RunList {
 }
 
 /** A scheduled or paused run is listed however many runs were requested after it. */
-async function loadRunList(ctx: CommandContext, clusters: readonly ClusterName[]): Promise<RunList> {
+function loadRunList(ctx: CommandContext, clusters: readonly ClusterName[]): RunList {
   const { store } = ctx.deps;
-  const summaries = await store.listRunSummaries({ clusters, limit: MAX_RECENT_RUNS + 1 });
-  const recent = await loadListedRuns(ctx, summaries.slice(0, MAX_RECENT_RUNS));
+  const summaries = store.listRunSummaries({ clusters, limit: MAX_RECENT_RUNS + 1 });
+  const recent = loadListedRuns(ctx, summaries.slice(0, MAX_RECENT_RUNS));
   if (summaries.length <= MAX_RECENT_RUNS) return { runs: recent, hasOlder: false };
-  const open = await store.listRuns({ states: OPEN_STATES });
+  const open = store.listRuns({ states: OPEN_STATES });
   const olderOpen = open.filter(
     ({ id, cluster }) => clusters.includes(cluster) && !recent.some((run) => run.id === id),
   );
@@ -71,7 +71,7 @@ async function renderRunDetail(ctx: CommandContext, run: Run): Promise<RenderedM
     const message = planDetailMessage(await loadPlanView(ctx.deps, run, ctx.address.platform), listStepSql);
     return { message, data: runDetailData(run), ...buildPlanFiles(run.plan) };
   }
-  const pruned = await ctx.deps.store.getMeta(META_KEYS.backupsPruned(run.id));
+  const pruned = ctx.deps.store.getMeta(META_KEYS.backupsPruned(run.id));
   const prunedAt = pruned === null ? null : Number(pruned);
   return {
     message: runDetailMessage(run, ctx.deps.clock.nowMs(), prunedAt),

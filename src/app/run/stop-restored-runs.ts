@@ -18,7 +18,7 @@ const STATES = ['running', 'paused', 'approved', 'awaiting-approval'] as const;
 export async function stopRestoredRuns(store: Omit<Store, 'close'>, now: number): Promise<readonly Run[]> {
   const stopped: Run[] = [];
   await store.expireRuns(now);
-  const runs = await store.listRuns({ states: STATES });
+  const runs = store.listRuns({ states: STATES });
   for (const was of STATES) {
     for (const run of runs.filter(({ state }) => state === was)) {
       await store.setMeta(META_KEYS.leaseExpiry(run.id), '0');

@@ -17,8 +17,8 @@ function isRunId(text: string): text is RunId {
 }
 
 /** Finds a run by its complete ID, if the user may view it. */
-export async function findVisibleRun(ctx: CommandContext, id: string): Promise<Run | null> {
-  const run = isRunId(id) ? await ctx.deps.store.findRun(id) : null;
+export function findVisibleRun(ctx: CommandContext, id: string): Run | null {
+  const run = isRunId(id) ? ctx.deps.store.findRun(id) : null;
   const clusters = visibleClusters(ctx.person, ctx.deps.clusters);
   return clusters.some(({ name }) => name === run?.cluster) ? run : null;
 }
@@ -33,10 +33,10 @@ export const MAX_RECENT_RUNS = 50;
 export const RECENT_PLAN_MS = 15 * 60_000;
 
 /** Lists the recent runs of the clusters that the user may view, newest first. */
-export async function listRecentSummaries(ctx: CommandContext): Promise<readonly RunSummary[]> {
+export function listRecentSummaries(ctx: CommandContext): readonly RunSummary[] {
   const clusters = visibleClusters(ctx.person, ctx.deps.clusters);
-  const runs = await Promise.all(
-    clusters.map(({ name }) => ctx.deps.store.listRunSummaries({ clusters: [name], limit: MAX_RECENT_RUNS })),
+  const runs = clusters.map(({ name }) =>
+    ctx.deps.store.listRunSummaries({ clusters: [name], limit: MAX_RECENT_RUNS }),
   );
   return runs.flat().toSorted((a, b) => b.createdAt - a.createdAt);
 }
@@ -45,8 +45,8 @@ export async function listRecentSummaries(ctx: CommandContext): Promise<readonly
  * Loads the runs that a command without an ID can mean or mention, newest first: those that are open, have just ended
  * or are in one of the `states`, the newest one, and the newest one of the command's place.
  */
-export async function listRecentRuns(ctx: CommandContext, states: readonly RunState[] = []): Promise<readonly Run[]> {
-  const recent = await listRecentSummaries(ctx);
+export function listRecentRuns(ctx: CommandContext, states: readonly RunState[] = []): readonly Run[] {
+  const recent = listRecentSummaries(ctx);
   const newest = [recent[0], recent.find((run) => includesRun(ctx.place, run))];
   const isCurrent = ({ state, endedAt, expiresAt }: RunSummary): boolean =>
     !isEnded(state) || ctx.deps.clock.nowMs() - (endedAt ?? expiresAt) < RECENT_PLAN_MS;
@@ -55,20 +55,20 @@ export async function listRecentRuns(ctx: CommandContext, states: readonly RunSt
 }
 
 /** Lists every run that the user may view. Needed for ID prefixes and old buttons, which can refer to any run. */
-export function listVisibleSummaries(ctx: CommandContext): Promise<readonly RunSummary[]> {
+export function listVisibleSummaries(ctx: CommandContext): readonly RunSummary[] {
   const clusters = visibleClusters(ctx.person, ctx.deps.clusters).map(({ name }) => name);
   return ctx.deps.store.listRunSummaries({ clusters });
 }
 
 /** Loads every visible run whose card can still have a button. */
-export async function listAllVisibleRuns(ctx: CommandContext): Promise<readonly Run[]> {
-  const all = await listVisibleSummaries(ctx);
+export function listAllVisibleRuns(ctx: CommandContext): readonly Run[] {
+  const all = listVisibleSummaries(ctx);
   const withButtons = all.filter(({ state }) => !isEnded(state) || REPLANNABLE_STATES.has(state));
   return loadListedRuns(ctx, withButtons);
 }
 
 /** A run that was archived since it was listed is left out. */
-export async function loadListedRuns({ deps }: CommandContext, listed: readonly RunSummary[]): Promise<readonly Run[]> {
-  const runs = await Promise.all(listed.map(({ id }) => deps.store.findRun(id)));
+export function loadListedRuns({ deps }: CommandContext, listed: readonly RunSummary[]): readonly Run[] {
+  const runs = listed.map(({ id }) => deps.store.findRun(id));
   return runs.filter((run) => run !== null);
 }

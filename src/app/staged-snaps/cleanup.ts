@@ -89,7 +89,7 @@ export async function saveStagingCard(
 }
 
 async function finalizeOrphanedCard({ store, chats }: Deps, files: StagedFiles): Promise<void> {
-  const location = CARD_LOCATION.safeParse(parseJson(await store.getMeta(getKeys(files).card)));
+  const location = CARD_LOCATION.safeParse(parseJson(store.getMeta(getKeys(files).card)));
   if (!location.success) return;
   const { address, id } = location.data;
   const rendered = { message: stagingInterruptedMessage(files.cluster, files.type), data: null };
@@ -121,9 +121,9 @@ export async function cleanUpStagedFiles(deps: Deps): Promise<void> {
 async function cleanUpCluster(deps: Deps, cluster: ClusterConfig, type: StagingType): Promise<void> {
   const { store, clock, stager, log } = deps;
   const files = { cluster: cluster.name, type };
-  const until = await store.getMeta(getKeys(files).until);
+  const until = store.getMeta(getKeys(files).until);
   if (stager === undefined || until === null || until === CLEARED || clock.nowMs() < Number(until)) return;
-  const open = await store.listRuns({ cluster: cluster.name, states: OPEN_STATES });
+  const open = store.listRuns({ cluster: cluster.name, states: OPEN_STATES });
   if (open.some(({ strategy }) => strategy === type)) return;
   await finalizeOrphanedCard(deps, files);
   const members = await listPermittedMembers(deps, cluster, type === 'upgrade' ? 'snap' : 'packages');

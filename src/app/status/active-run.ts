@@ -7,11 +7,11 @@ import { toActiveRun } from '../../domain/run/active-run.ts';
 import { isDeferred, isPending, isScheduled } from '../../domain/run/run.ts';
 import type { CommandContext } from '../context/command-context.ts';
 
-export async function findActiveRun(
+export function findActiveRun(
   { deps, address }: Pick<CommandContext, 'deps' | 'address'>,
   cluster: ClusterConfig,
-): Promise<ActiveRun | null> {
-  const run = await deps.store.findActiveRun(cluster.name);
+): ActiveRun | null {
+  const run = deps.store.findActiveRun(cluster.name);
   // The expiry of a request may not have been recorded yet.
   if (run === null || isExpired(run, deps.clock.nowMs())) return null;
   const active = toActiveRun(run);

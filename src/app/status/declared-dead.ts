@@ -46,11 +46,9 @@ export function withDeclaredDead(prober: AppDeps['prober'], deps: Deps): AppDeps
 }
 
 async function addDeclarations(deps: Deps, observation: ClusterObservation): Promise<ClusterObservation> {
-  const records = await loadRecords(deps.store, observation.cluster);
+  const records = loadRecords(deps.store, observation.cluster);
   if (records.length === 0) return observation;
-  const loaded = await Promise.all(
-    records.map(async (record) => ({ record, run: await deps.store.findRun(requireRunId(record.run)) })),
-  );
+  const loaded = records.map((record) => ({ record, run: deps.store.findRun(requireRunId(record.run)) }));
   // Without its run, which has been archived, a record counts.
   const inEffect = loaded.filter(({ run }) => run === null || mayHaveGivenUp(run));
   const declaredDead = reviewDeclarations(
@@ -116,8 +114,8 @@ async function saveReview(
   }
 }
 
-async function loadRecords(store: Deps['store'], cluster: ClusterName): Promise<readonly DeadRecord[]> {
-  return RECORDS.safeParse(parseJson(await store.getMeta(META_KEYS.declaredDead(cluster)))).data ?? [];
+function loadRecords(store: Deps['store'], cluster: ClusterName): readonly DeadRecord[] {
+  return RECORDS.safeParse(parseJson(store.getMeta(META_KEYS.declaredDead(cluster)))).data ?? [];
 }
 
 /** Serializes updates, so that a probe cannot overwrite a record that an approval has just added. */
@@ -129,7 +127,7 @@ function updateRecords(
   change: (records: readonly DeadRecord[]) => readonly DeadRecord[],
 ): Promise<void> {
   const update = async (): Promise<void> => {
-    const before = await loadRecords(store, cluster);
+    const before = loadRecords(store, cluster);
     const text = JSON.stringify(change(before));
     if (text !== JSON.stringify(before)) await store.setMeta(META_KEYS.declaredDead(cluster), text);
   };

@@ -67,7 +67,7 @@ export async function addFailedUpdates(
   const { open, failures } = await withRecordLock(deps.store, observation.cluster, () =>
     updateRecord(deps, observation),
   );
-  const inherited = upgradeAfter === undefined ? [] : await loadHeldUpdates(deps, upgradeAfter, observation.endedAt);
+  const inherited = upgradeAfter === undefined ? [] : loadHeldUpdates(deps, upgradeAfter, observation.endedAt);
   const failedUpdates = [...failures, ...inherited];
   return { ...observation, ...(failedUpdates.length > 0 && { failedUpdates }), ...(open && { boots: open.boots }) };
 }
@@ -75,8 +75,8 @@ export async function addFailedUpdates(
 /** A probe precedes every start and every resumption, so each failed step is seen while it is the latest run's. */
 async function updateRecord({ store, log }: Deps, observation: ClusterObservation): Promise<FailedUpdatesRecord> {
   const { cluster } = observation;
-  const before = await loadFailedUpdates(store, cluster);
-  const [run] = await store.listRuns({ cluster, order: 'start', limit: 1 });
+  const before = loadFailedUpdates(store, cluster);
+  const [run] = store.listRuns({ cluster, order: 'start', limit: 1 });
   const record = advanceFailedUpdates(before, observation, run);
   const text = JSON.stringify(record);
   if (store.isReadOnly === true || text === JSON.stringify(before)) return record;
@@ -89,14 +89,14 @@ async function updateRecord({ store, log }: Deps, observation: ClusterObservatio
   return record;
 }
 
-async function loadHeldUpdates({ store }: Deps, cluster: ClusterName, now: number): Promise<readonly FailedUpdate[]> {
-  const { failures } = await loadFailedUpdates(store, cluster);
+function loadHeldUpdates({ store }: Deps, cluster: ClusterName, now: number): readonly FailedUpdate[] {
+  const { failures } = loadFailedUpdates(store, cluster);
   if (failures.length === 0) return [];
-  const { record } = await loadRecord(store, cluster);
+  const { record } = loadRecord(store, cluster);
   return failures.filter((failure) => !isAccepted(failure, record, now));
 }
 
-async function loadFailedUpdates(store: Deps['store'], cluster: ClusterName): Promise<FailedUpdatesRecord> {
-  const stored = RECORD.safeParse(parseJson(await store.getMeta(META_KEYS.failedUpdates(cluster))));
+function loadFailedUpdates(store: Deps['store'], cluster: ClusterName): FailedUpdatesRecord {
+  const stored = RECORD.safeParse(parseJson(store.getMeta(META_KEYS.failedUpdates(cluster))));
   return stored.data ?? { open: null, failures: [] };
 }

@@ -68,7 +68,7 @@ export function createHostUpdatesTracker(deps: TrackerDeps): HostUpdatesTracker 
     const extent = findDueExtent(observation, host, caller);
     const member = cluster.members.find(({ name }) => name === host.member);
     if (extent === null || member === undefined || host.facts === null) return;
-    if ((await store.findActiveRun(cluster.name))?.state === 'running' || stopping.signal.aborted) return;
+    if (store.findActiveRun(cluster.name)?.state === 'running' || stopping.signal.aborted) return;
     const answer = await reader.read(cluster, member, extent, stopping.signal);
     if (stopping.signal.aborted) return;
     const readings = await loadReadings(cluster.name);

@@ -23,7 +23,7 @@ export interface LogsRequest {
 /** The caller has checked the operator role. In a chat, only that user gets the reply, and the log is a file. */
 export async function showLogs(ctx: CommandContext, request: LogsRequest): Promise<void> {
   const view = await readLog(ctx, request);
-  const pkg = await loadPackaging(ctx.deps.store, requireCluster(ctx.deps, request.cluster).name);
+  const pkg = loadPackaging(ctx.deps.store, requireCluster(ctx.deps, request.cluster).name);
   const data = logsData(view, pkg);
   if (ctx.address.platform === 'console') {
     await ctx.post({ message: logsMessage(view, 'inline', pkg), data });

@@ -32,24 +32,24 @@ export function withRunHistory(prober: AppDeps['prober'], deps: Deps): AppDeps['
   return {
     async probe(cluster, options) {
       const observation = await addPackaging(deps, await inner.probe(cluster, options));
-      return addFailedUpdates(deps, cluster, await addKnownProblems(deps, await addUndoneWork(deps, observation)));
+      return addFailedUpdates(deps, cluster, addKnownProblems(deps, await addUndoneWork(deps, observation)));
     },
   };
 }
 
-async function addKnownProblems({ store }: Deps, observation: ClusterObservation): Promise<ClusterObservation> {
-  const { record, members } = await loadRecord(store, observation.cluster);
+function addKnownProblems({ store }: Deps, observation: ClusterObservation): ClusterObservation {
+  const { record, members } = loadRecord(store, observation.cluster);
   return members === null ? observation : { ...observation, known: toKnownProblems(record) };
 }
 
 /** Returns the packaging that the cluster's last probe found. */
-export async function loadPackaging(store: Pick<Store, 'getMeta'>, cluster: ClusterName | null): Promise<Packaging> {
-  const stored = cluster === null ? null : await store.getMeta(META_KEYS.packaging(cluster));
+export function loadPackaging(store: Pick<Store, 'getMeta'>, cluster: ClusterName | null): Packaging {
+  const stored = cluster === null ? null : store.getMeta(META_KEYS.packaging(cluster));
   return getPackaging(PACKAGING.safeParse(parseJson(stored)).data ?? {});
 }
 
 async function addPackaging(deps: Deps, observation: ClusterObservation): Promise<ClusterObservation> {
-  const before = storePackaging(await loadPackaging(deps.store, observation.cluster));
+  const before = storePackaging(loadPackaging(deps.store, observation.cluster));
   const now = storePackaging(findClusterPackaging({ ...observation, ...before }));
   if (now.packaging !== before.packaging) await save(deps, META_KEYS.packaging(observation.cluster), now);
   return { ...observation, ...now };

@@ -41,7 +41,7 @@ export async function showStatus(ctx: CommandContext, name: string | null, since
 async function postStatus(ctx: CommandContext, inspection: ClusterInspection, sinceMs: number | null): Promise<void> {
   const { cluster } = inspection;
   const { tokenKey } = ctx.deps;
-  const run = await findActiveRun(ctx, inspection.cluster);
+  const run = findActiveRun(ctx, inspection.cluster);
   const diagnosis = buildReportedTriage({ ...inspection, releases: ctx.deps.releases }, run);
   const hosts = listHostUpdates(inspection.observation);
   const root = await inspection.answer({
@@ -65,7 +65,7 @@ async function postStatus(ctx: CommandContext, inspection: ClusterInspection, si
   });
   const thread = ctx.address.thread ?? root;
   if (sinceMs !== null)
-    await ctx.post({ message: await buildHistoryMessage(ctx, cluster, sinceMs, inspection), data: null }, thread);
+    await ctx.post({ message: buildHistoryMessage(ctx, cluster, sinceMs, inspection), data: null }, thread);
   if (hasNoFindings(diagnosis)) return;
   await ctx.post(
     {
@@ -82,7 +82,7 @@ export async function explain(ctx: CommandContext, name: string | null): Promise
   for (const pending of inspections) {
     const inspection = await pending;
     const { name: cluster } = inspection.cluster;
-    const run = await findActiveRun(ctx, inspection.cluster);
+    const run = findActiveRun(ctx, inspection.cluster);
     const diagnosis = buildReportedTriage({ ...inspection, releases: ctx.deps.releases }, run);
     const actions = buildButtons(ctx.deps.tokenKey, commandsAfterExplanation(cluster, diagnosis, run), diagnosis);
     await inspection.answer({
@@ -93,20 +93,20 @@ export async function explain(ctx: CommandContext, name: string | null): Promise
 }
 
 /** A shell cannot record its `inspection`, and the service writes the record's times only every few minutes. */
-export async function buildHistoryMessage(
+export function buildHistoryMessage(
   ctx: CommandContext,
   cluster: ClusterConfig,
   ms: number,
   inspection?: ClusterInspection,
-): Promise<Message> {
+): Message {
   const to = ctx.deps.clock.nowMs();
   const { store } = ctx.deps;
   const from = to - ms;
-  const revisions = await store.listTimeline({ cluster: cluster.name, kind: 'revision-changed', from });
-  const stored = await loadRecord(store, cluster.name);
+  const revisions = store.listTimeline({ cluster: cluster.name, kind: 'revision-changed', from });
+  const stored = loadRecord(store, cluster.name);
   const { record } = store.isReadOnly && inspection ? applyProbe(ctx.deps, stored.record, inspection) : stored;
-  const resolved = await store.listIncidents({ cluster: cluster.name, resolvedFrom: from });
-  const open = await store.findOpenIncident(cluster.name);
+  const resolved = store.listIncidents({ cluster: cluster.name, resolvedFrom: from });
+  const open = store.findOpenIncident(cluster.name);
   return historyMessage({
     cluster: cluster.name,
     ms,

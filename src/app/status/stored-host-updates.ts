@@ -37,7 +37,7 @@ export const STORED_READINGS: z.ZodType<HostUpdatesReadings> = lenientRecord(
 export function createDatabaseStorage(store: Pick<Store, 'getMeta' | 'setMeta'>): ReadingStorage {
   return {
     load: async (cluster) =>
-      STORED_READINGS.safeParse(parseJson(await store.getMeta(META_KEYS.hostUpdates(cluster)))).data ?? {},
+      STORED_READINGS.safeParse(parseJson(store.getMeta(META_KEYS.hostUpdates(cluster)))).data ?? {},
     save: (cluster, readings) => store.setMeta(META_KEYS.hostUpdates(cluster), JSON.stringify(readings)),
   };
 }

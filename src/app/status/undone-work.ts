@@ -55,17 +55,17 @@ const LATE_EFFECT_MS = 2 * MINUTE_MS;
 /** A probe precedes every start, so each run is the last one to have started during some probe after its end. */
 export async function addUndoneWork(deps: Deps, observation: ClusterObservation): Promise<ClusterObservation> {
   const { cluster } = observation;
-  const before = RECORD.safeParse(parseJson(await deps.store.getMeta(META_KEYS.interruptedInstances(cluster)))).data;
-  const [run] = await deps.store.listRuns({ cluster, order: 'start', limit: 1 });
+  const before = RECORD.safeParse(parseJson(deps.store.getMeta(META_KEYS.interruptedInstances(cluster)))).data;
+  const [run] = deps.store.listRuns({ cluster, order: 'start', limit: 1 });
   const hasEnded = run !== undefined && (run.endedAt ?? Infinity) <= observation.startedAt;
   const known = before ?? EMPTY;
-  const record = forgetDone(hasEnded ? await addEndedRun(deps, known, run) : known, observation);
+  const record = forgetDone(hasEnded ? addEndedRun(deps, known, run) : known, observation);
   if (JSON.stringify(record) !== JSON.stringify(known)) await saveUndoneWork(deps, observation, record);
 
   // An open run may still do its work, so that is not stored.
   const open = run === undefined || hasEnded ? [] : listOpenWork(run);
   const undone = keepLast([...record.changes, ...open], toChangeKey).filter((work) => !isDone(work, observation));
-  const paused = run?.state === 'paused' ? await loadInterrupted(deps, run) : [];
+  const paused = run?.state === 'paused' ? loadInterrupted(deps, run) : [];
   const interrupted = keepLast(
     [...record.instances, ...paused.map((instance) => ({ ...instance, isPaused: true as const }))],
     ({ name }) => name,
@@ -78,10 +78,10 @@ function listOpenWork(run: Run): readonly UndoneWork[] {
   return listUndoneChanges(run).map((change) => ({ ...change, run: run.id, runState }));
 }
 
-async function addEndedRun(deps: Deps, record: UndoneRecord, run: Run): Promise<UndoneRecord> {
+function addEndedRun(deps: Deps, record: UndoneRecord, run: Run): UndoneRecord {
   if (run.id === record.lastRun) return record;
   const origin = { run: run.id, at: run.endedAt ?? 0 };
-  const instances = (await loadInterrupted(deps, run)).map(({ name }) => ({ ...origin, name }));
+  const instances = loadInterrupted(deps, run).map(({ name }) => ({ ...origin, name }));
   const isUnfinished = run.state === 'aborted' || run.state === 'failed';
   const changes = (isUnfinished ? listUndoneChanges(run) : []).map((change) => ({ ...origin, ...change }));
   return {
@@ -105,9 +105,9 @@ function forgetDone(record: UndoneRecord, observation: ClusterObservation): Undo
 }
 
 /** Most runs move no instance, so their record is not loaded. */
-async function loadInterrupted({ store }: Deps, run: Run): Promise<NonNullable<ClusterObservation['interrupted']>> {
+function loadInterrupted({ store }: Deps, run: Run): NonNullable<ClusterObservation['interrupted']> {
   if (!hasLeftInstances(run)) return [];
-  return listInterruptedInstances(run, await loadInstanceRecord(store, run)).map((name) => ({ name, run: run.id }));
+  return listInterruptedInstances(run, loadInstanceRecord(store, run)).map((name) => ({ name, run: run.id }));
 }
 
 function toChangeKey(work: UndoneWork): string {

@@ -13,27 +13,27 @@ import { type ExportDeps, type ExportScope, loadReportSubject } from '../inciden
 
 const PAGE_SIZE = 200;
 
-export async function loadOutline(
+export function loadOutline(
   deps: ExportDeps,
   scope: Omit<ExportScope, 'entries'>,
   query: TimelineQuery,
-): Promise<ReportSubject> {
+): ReportSubject {
   const { store } = deps;
-  const findRun: Store['findRun'] = async (id) => {
-    const run = await store.findRun(id);
+  const findRun: Store['findRun'] = (id) => {
+    const run = store.findRun(id);
     return run && toRunOutline(run);
   };
-  const entries = await listEntryOutlines(store, query);
+  const entries = listEntryOutlines(store, query);
   return loadReportSubject({ ...deps, store: { ...store, findRun } }, { ...scope, entries });
 }
 
-async function listEntryOutlines(store: Store, query: TimelineQuery): Promise<readonly TimelineEntry[]> {
+function listEntryOutlines(store: Store, query: TimelineQuery): readonly TimelineEntry[] {
   const toOutline = createEntryOutliner();
   const pages: (readonly TimelineEntry[])[] = [];
-  let page = await store.listTimeline({ ...query, limit: PAGE_SIZE });
+  let page = store.listTimeline({ ...query, limit: PAGE_SIZE });
   while (page[0] !== undefined) {
     pages.push(page.map(toOutline));
-    page = await store.listTimeline({ ...query, until: page[0].sequence - 1, limit: PAGE_SIZE });
+    page = store.listTimeline({ ...query, until: page[0].sequence - 1, limit: PAGE_SIZE });
   }
   return pages.toReversed().flat();
 }
@@ -48,23 +48,20 @@ export function streamExportFile(
   return { name: buildReportFileName(outline, format), text };
 }
 
-async function* streamText(
-  rendering: Rendering,
-  load: (outlines: Details) => Promise<Details>,
-): AsyncGenerator<string> {
+async function* streamText(rendering: Rendering, load: (outlines: Details) => Details): AsyncGenerator<string> {
   let step = rendering.next();
   while (!step.done) {
     if (typeof step.value === 'string') yield step.value;
-    step = rendering.next(typeof step.value === 'string' ? NO_DETAILS : await load(step.value));
+    step = rendering.next(typeof step.value === 'string' ? NO_DETAILS : load(step.value));
   }
 }
 
-async function loadDetails(store: Store, outlines: Details, query: TimelineQuery): Promise<Details> {
-  const found = await store.listTimeline({ ...query, sequences: outlines.entries.map(({ sequence }) => sequence) });
+function loadDetails(store: Store, outlines: Details, query: TimelineQuery): Details {
+  const found = store.listTimeline({ ...query, sequences: outlines.entries.map(({ sequence }) => sequence) });
   const bySequence = new Map(found.map((entry) => [entry.sequence, entry]));
   return {
     entries: outlines.entries.map(({ sequence }) => requireKept(bySequence.get(sequence))),
-    runs: await Promise.all(outlines.runs.map(async ({ id }) => requireKept(await store.findRun(id)))),
+    runs: outlines.runs.map(({ id }) => requireKept(store.findRun(id))),
   };
 }
 

@@ -131,7 +131,7 @@ async function resolveLatestIncident(ctx: CommandContext): Promise<TimelineTarge
   const place = toReadingPlace(ctx.place);
   const visible = visibleClusters(ctx.person, ctx.deps.clusters).map(({ name }) => name);
   const clusters = visible.filter((name) => includesCluster(place, name));
-  const [newest] = await ctx.deps.store.listIncidents({ clusters, limit: 1 });
+  const [newest] = ctx.deps.store.listIncidents({ clusters, limit: 1 });
   return resolveIncidentTarget(ctx, place.incident ?? newest?.id ?? null);
 }
 
@@ -146,7 +146,7 @@ async function resolveRunTarget(ctx: CommandContext, id: string): Promise<Timeli
 }
 
 async function resolveIncidentTarget(ctx: CommandContext, id: string | null): Promise<TimelineTarget | null> {
-  const chosen = await chooseIncident(ctx, { id, cluster: null, acceptedStates: [], command: 'timeline' });
+  const chosen = chooseIncident(ctx, { id, cluster: null, acceptedStates: [], command: 'timeline' });
   if (!chosen.ok) {
     await replyNotFound(ctx, id ?? '', chosen.error);
     return null;
@@ -165,7 +165,7 @@ async function replyNotFound(ctx: CommandContext, id: string, errorReply: Render
   const { data } = errorReply;
   const isUnknown = data?.kind === 'problem' && (data.code === 'unknown-run' || data.code === 'unknown-incident');
   if (!isUnknown) return ctx.replyPrivately(errorReply);
-  const notes = await ctx.deps.store.listTimeline({ cluster: null, kind: 'note' });
+  const notes = ctx.deps.store.listTimeline({ cluster: null, kind: 'note' });
   if (!notes.some(({ says }) => says?.some(({ code }) => code === 'archived'))) return ctx.replyPrivately(errorReply);
   const { text, next } = formatMaybeArchivedHint(id);
   await replyWithProblem(ctx, { code: data.code, text: `${data.text} ${text}`, next });
@@ -183,7 +183,7 @@ function formatSubject({ kind, name, member, from }: TimelineTarget): string | n
 }
 
 async function postCard(ctx: CommandContext, target: TimelineTarget): Promise<void> {
-  const found = await ctx.deps.store.listTimeline({ ...target.query, limit: MAX_CARD_ENTRIES + 1 });
+  const found = ctx.deps.store.listTimeline({ ...target.query, limit: MAX_CARD_ENTRIES + 1 });
   const shown = { ...target, entries: found.slice(-MAX_CARD_ENTRIES) };
   const chart = await renderChart(ctx, shown);
   const message = timelineMessage({
@@ -191,7 +191,7 @@ async function postCard(ctx: CommandContext, target: TimelineTarget): Promise<vo
     now: ctx.deps.clock.nowMs(),
     entries: shown.entries,
     isPartial: found.length > shown.entries.length,
-    runs: await loadRuns(ctx.deps.store, shown.entries),
+    runs: loadRuns(ctx.deps.store, shown.entries),
     next: target.next,
     chartFile: chart?.name ?? null,
   });
@@ -204,7 +204,7 @@ async function postCard(ctx: CommandContext, target: TimelineTarget): Promise<vo
  */
 async function renderChart({ deps }: CommandContext, target: ExportScope): Promise<FileAttachment | null> {
   if (target.kind === 'everything' || target.entries.length === 0 || deps.imageRenderer === undefined) return null;
-  const file = await renderExportFile(deps, await loadReportSubject(deps, target), 'png');
+  const file = await renderExportFile(deps, loadReportSubject(deps, target), 'png');
   if (file.ok) return file.value;
   deps.log.warn('failed to render timeline chart', { reason: file.error });
   return null;
@@ -212,13 +212,13 @@ async function renderChart({ deps }: CommandContext, target: ExportScope): Promi
 
 async function postFile(ctx: CommandContext, target: TimelineTarget, format: ReportFormat): Promise<void> {
   const { store, chats } = ctx.deps;
-  const all = await store.countTimeline(target.query);
+  const all = store.countTimeline(target.query);
   // A standalone console has no other users to block, so it exports all entries.
   const isLong = all > MAX_FILE_ENTRIES && isStandaloneConsole(chats);
   // Only JSON can be checked against the hashes, and a console's user can read the database anyway.
   const query = { ...target.query, verbatim: format === 'json' && ctx.address.platform === 'console' };
   const subject = await (isLong ? loadOutline(ctx.deps, target, query) : loadNewest(ctx, { ...target, query }));
-  const data = timelineData(await store.listTimeline({ ...target.query, limit: MAX_DATA_ENTRIES }));
+  const data = timelineData(store.listTimeline({ ...target.query, limit: MAX_DATA_ENTRIES }));
   const describe = (file: string, bytes: number | null): Message =>
     fileMessage({
       about: formatSubject(target),
@@ -260,9 +260,9 @@ async function postFile(ctx: CommandContext, target: TimelineTarget, format: Rep
 /** Lets other commands run between the stages of an export. */
 async function loadNewest({ deps }: CommandContext, target: TimelineTarget): Promise<ReportSubject> {
   const isShared = !isStandaloneConsole(deps.chats);
-  const entries = await deps.store.listTimeline({ ...target.query, limit: MAX_FILE_ENTRIES });
+  const entries = deps.store.listTimeline({ ...target.query, limit: MAX_FILE_ENTRIES });
   if (isShared) await deps.timers.sleep(0);
-  const subject = await loadReportSubject(deps, { ...target, entries });
+  const subject = loadReportSubject(deps, { ...target, entries });
   if (isShared) await deps.timers.sleep(0);
   return subject;
 }

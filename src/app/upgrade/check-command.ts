@@ -40,7 +40,7 @@ export async function handleCheck(ctx: CommandContext, name: string, to: string)
   const { result, notes, revision } = pkg.hasSnapd
     ? await checkSnap(ctx, inspection, channel ?? to)
     : await checkPackage(ctx, inspection, to.trim());
-  const run = await findActiveRun(ctx, cluster);
+  const run = findActiveRun(ctx, cluster);
   const advice = adaptAdvice({ ...inspection, releases: ctx.deps.releases }, run);
   const health = assessHealth(advice);
   const data: CheckData = {

@@ -316,7 +316,7 @@ async function stageAndPlan(
   const plan =
     startsAt === null ? markRepair(planned.plan, inspection.diagnosis, request.to) : { ...planned.plan, startsAt };
   const sessions = (await deps.stager?.sessions(cluster)) ?? [];
-  const earlier = await deps.store.listRuns({ cluster: cluster.name, states: ['succeeded'], limit: MAX_HISTORY_RUNS });
+  const earlier = deps.store.listRuns({ cluster: cluster.name, states: ['succeeded'], limit: MAX_HISTORY_RUNS });
   const rollout = await loadRolloutContext(ctx, configured, plan);
   if (aborted.aborted) return endAborted();
   endPreparation(deps, cluster.name, aborted);

@@ -51,7 +51,7 @@ export async function acceptWarning(
 
   const inspection = await inspectCluster(ctx, cluster);
   await inspection.closeProgress();
-  const { record } = await loadRecord(ctx.deps.store, cluster.name);
+  const { record } = loadRecord(ctx.deps.store, cluster.name);
   const all = nameWarnings(record.problems);
   const matching = args.warning === null ? all : matchWarnings(all, args.warning);
   const choices = matching.filter(({ problems }) => problems.every(isAcceptable));
@@ -116,7 +116,7 @@ export async function unacceptWarning(
   cluster: ClusterConfig,
   typed: string | null,
 ): Promise<Message | null> {
-  const { record } = await loadRecord(ctx.deps.store, cluster.name);
+  const { record } = loadRecord(ctx.deps.store, cluster.name);
   const all = nameWarnings(record.problems.filter(({ accepted }) => accepted !== undefined));
   const [chosen, ...others] = typed === null ? all : matchWarnings(all, typed);
   if (chosen === undefined || others.length > 0) {
@@ -170,7 +170,7 @@ function saveAcceptances(
   line: string,
 ): Promise<boolean> {
   return withRecordLock(deps.store, name, async () => {
-    const stored = await loadRecord(deps.store, name);
+    const stored = loadRecord(deps.store, name);
     if (!stored.record.problems.some((one) => changes.has(toProblemKey(one)))) return false;
     // With a payload, it does not count as a note on the incident.
     const says = [{ code: 'text', text: line }] as const;

@@ -28,8 +28,8 @@ export function saveServiceOutlets(deps: WatchDeps): Promise<void> {
 }
 
 /** Returns the outlets that the service had at its last start, or undefined if it has never run. */
-export async function findServiceOutlets(store: Pick<Store, 'getMeta'>): Promise<AlertOutlets | undefined> {
-  return OUTLETS.safeParse(parseJson(await store.getMeta(META_KEYS.alertOutlets))).data;
+export function findServiceOutlets(store: Pick<Store, 'getMeta'>): AlertOutlets | undefined {
+  return OUTLETS.safeParse(parseJson(store.getMeta(META_KEYS.alertOutlets))).data;
 }
 
 /**

@@ -16,21 +16,19 @@ export function checkAlertReach(
   store: Pick<Store, 'getMeta'>,
   clusters: readonly ClusterConfig[],
   outlets: AlertOutlets,
-): Promise<readonly DoctorCheck[]> {
-  return Promise.all(
-    clusters
-      .filter(({ isSimulated }) => isSimulated !== true)
-      .map(async (cluster): Promise<DoctorCheck> => {
-        const { on } = await findWatchSetting(store, cluster.name);
-        if (on === false) return toCheck(cluster, 'warn', ALERT_REACH_TEXT.off(cluster.name));
-        const gap = findGap(cluster, outlets);
-        if (gap === null)
-          return { id: CHECK_ID, target: cluster.name, clusters: [cluster.name], state: 'ok', next: null };
-        // Lockstep cannot tell whether anything scrapes its metrics.
-        if (outlets.hasMetrics) return toCheck(cluster, 'warn', ALERT_REACH_TEXT.onlyMetrics());
-        return toCheck(cluster, 'fail', gap);
-      }),
-  );
+): readonly DoctorCheck[] {
+  return clusters
+    .filter(({ isSimulated }) => isSimulated !== true)
+    .map((cluster): DoctorCheck => {
+      const { on } = findWatchSetting(store, cluster.name);
+      if (on === false) return toCheck(cluster, 'warn', ALERT_REACH_TEXT.off(cluster.name));
+      const gap = findGap(cluster, outlets);
+      if (gap === null)
+        return { id: CHECK_ID, target: cluster.name, clusters: [cluster.name], state: 'ok', next: null };
+      // Lockstep cannot tell whether anything scrapes its metrics.
+      if (outlets.hasMetrics) return toCheck(cluster, 'warn', ALERT_REACH_TEXT.onlyMetrics());
+      return toCheck(cluster, 'fail', gap);
+    });
 }
 
 const CHECK_ID = 'alerts';
@@ -53,12 +51,12 @@ function findGap(cluster: ClusterConfig, { chats, hasWebhook }: AlertOutlets): H
 }
 
 /** Returns the lines for the service's start: the defaults that apply, and the checks that did not pass. */
-export async function listAlertNotices(deps: WatchDeps): Promise<readonly string[]> {
+export function listAlertNotices(deps: WatchDeps): readonly string[] {
   const { store, clusters } = deps;
-  const settings = await Promise.all(clusters.map(({ name }) => findWatchSetting(store, name)));
+  const settings = clusters.map(({ name }) => findWatchSetting(store, name));
   const monitored = clusters.filter(({ watchEveryMs }, index) => watchEveryMs === null && settings[index]?.on === null);
   const mentioning = clusters.filter((one) => one.notify === undefined && getIncidentMentions(one).length > 0);
-  const checks = await checkAlertReach(store, clusters, getServiceOutlets(deps));
+  const checks = checkAlertReach(store, clusters, getServiceOutlets(deps));
   const problems = checks.flatMap(({ state, target, detail, next }) =>
     state === 'ok' ? [] : [{ target, text: `${detail} ${next}` }],
   );

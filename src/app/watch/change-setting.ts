@@ -32,7 +32,7 @@ const MAX_REASON_LENGTH = 200;
 
 /** Turning monitoring on or off also ends a mute. */
 export async function turnMonitoringOn(ctx: CommandContext, cluster: ClusterConfig): Promise<SettingReply> {
-  const { before, by, now, isMonitored } = await loadSituation(ctx, cluster);
+  const { before, by, now, isMonitored } = loadSituation(ctx, cluster);
   const title = WATCH_SETTING_TEXT.turnedOn(cluster.name, by);
   const remarks = formatEndedMute(before, now);
   const setting = { on: true, onSince: isMonitored ? before.onSince : now, mutedUntil: null, by };
@@ -45,7 +45,7 @@ export async function turnMonitoringOff(
   cluster: ClusterConfig,
   typedReason: string | null,
 ): Promise<SettingReply> {
-  const { before, by, now } = await loadSituation(ctx, cluster);
+  const { before, by, now } = loadSituation(ctx, cluster);
   const reason = normalizeReason(typedReason);
   const title = WATCH_SETTING_TEXT.turnedOff(cluster.name, by, reason);
   const remarks = joinSentences(formatEndedMute(before, now), WATCH_SETTING_TEXT.noAlerts(cluster.name));
@@ -60,7 +60,7 @@ export async function muteCluster(
   { from, until }: Period,
   typedReason: string | null,
 ): Promise<SettingReply> {
-  const { before, by, now, isMonitored } = await loadSituation(ctx, cluster);
+  const { before, by, now, isMonitored } = loadSituation(ctx, cluster);
   const mute = { from: from > now ? from : null, until, by, reason: normalizeReason(typedReason) };
   const replaced = findMute(before, now);
   const title = WATCH_SETTING_TEXT.muted(cluster.name, mute);
@@ -81,7 +81,7 @@ export async function muteCluster(
 }
 
 export async function unmuteCluster(ctx: CommandContext, cluster: ClusterConfig): Promise<SettingReply> {
-  const { before, by, now, isMonitored } = await loadSituation(ctx, cluster);
+  const { before, by, now, isMonitored } = loadSituation(ctx, cluster);
   const mute = findMute(before, now);
   const remarks = isMonitored ? '' : WATCH_SETTING_TEXT.noAlerts(cluster.name);
   if (mute === null) return { title: WATCH_SETTING_TEXT.notMuted(cluster.name), remarks };
@@ -97,8 +97,8 @@ interface Situation {
   readonly isMonitored: boolean;
 }
 
-async function loadSituation({ deps, person }: CommandContext, cluster: ClusterConfig): Promise<Situation> {
-  const before = await findWatchSetting(deps.store, cluster.name);
+function loadSituation({ deps, person }: CommandContext, cluster: ClusterConfig): Situation {
+  const before = findWatchSetting(deps.store, cluster.name);
   const isMonitored = getWatchPeriod(cluster, before, getWatchScope(deps.chats)) !== null;
   return { before, by: formatPerson(person), now: deps.clock.nowMs(), isMonitored };
 }

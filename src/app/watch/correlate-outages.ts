@@ -49,17 +49,16 @@ export async function correlateOutage(
   { isAlertDue, stopping }: { readonly isAlertDue: boolean; readonly stopping: AbortSignal },
 ): Promise<SharedOutage | null> {
   const { store } = deps;
-  const contact = await loadContact(store, cluster.name);
+  const contact = loadContact(store, cluster.name);
   const { lostAt } = contact;
-  const findOwn = async (): Promise<SharedOutage | undefined> =>
-    (await loadSharedOutages(store)).find((one) => isPartOf(one, cluster.name));
-  const isUntold = lostAt !== null && (isAlertDue || (await findHiddenIncident(store, cluster.name)) !== null);
-  if (!isUntold && (await findOwn()) === undefined) return null;
+  const findOwn = (): SharedOutage | undefined => loadSharedOutages(store).find((one) => isPartOf(one, cluster.name));
+  const isUntold = lostAt !== null && (isAlertDue || findHiddenIncident(store, cluster.name) !== null);
+  if (!isUntold && findOwn() === undefined) return null;
   return withOutagesLock(store, async () => {
-    const own = await findOwn();
+    const own = findOwn();
     if (own !== undefined) await followOutage(deps, cluster, own, advanceOutage(own, cluster.name, contact));
     if (lostAt === null) return null;
-    const ongoing = await findOwn();
+    const ongoing = findOwn();
     if (ongoing !== undefined) return ongoing;
     if (isAlertDue) return detectOutage(deps, cluster, lostAt, stopping);
     await callIfHidden(deps, cluster);
@@ -70,8 +69,8 @@ export async function correlateOutage(
 /** The cluster was muted, not monitored or in another channel when its shared outage ended. */
 async function callIfHidden(deps: WatchDeps, cluster: ClusterConfig): Promise<void> {
   const { store, clock } = deps;
-  if ((await findHiddenIncident(store, cluster.name)) === null) return;
-  if (isMuted(await findWatchSetting(store, cluster.name), clock.nowMs())) return;
+  if (findHiddenIncident(store, cluster.name) === null) return;
+  if (isMuted(findWatchSetting(store, cluster.name), clock.nowMs())) return;
   await showIncident(deps, cluster);
   await requireNewAcknowledgment(deps, cluster.name);
   const payload = { code: 'reachable', since: clock.nowMs(), mentions: true } as const;
@@ -79,23 +78,23 @@ async function callIfHidden(deps: WatchDeps, cluster: ClusterConfig): Promise<vo
   deps.outbox.kick();
 }
 
-async function loadContact(store: Store, cluster: ClusterName): Promise<Contact> {
-  const { record, members } = await loadRecord(store, cluster);
+function loadContact(store: Store, cluster: ClusterName): Contact {
+  const { record, members } = loadRecord(store, cluster);
   return readContact(record, Object.values(members?.states ?? {}));
 }
 
 /** Lists the monitored clusters. */
-async function listPeers({ clusters, store, chats, clock }: WatchDeps): Promise<readonly Peer[]> {
+function listPeers({ clusters, store, chats, clock }: WatchDeps): readonly Peer[] {
   const peers: Peer[] = [];
   for (const cluster of clusters) {
-    const setting = await findWatchSetting(store, cluster.name);
+    const setting = findWatchSetting(store, cluster.name);
     const periodMs = getWatchPeriod(cluster, setting, getWatchScope(chats));
     if (periodMs !== null)
       peers.push({
         cluster,
         periodMs,
         isMuted: isMuted(setting, clock.nowMs()),
-        ...(await loadContact(store, cluster.name)),
+        ...loadContact(store, cluster.name),
       });
   }
   return peers;
@@ -104,9 +103,7 @@ async function listPeers({ clusters, store, chats, clock }: WatchDeps): Promise<
 /** Probes the clusters that were last reached before `since`. */
 async function survey(deps: WatchDeps, since: number, stopping: AbortSignal): Promise<void> {
   const deadline = deps.clock.monotonicMs() + SURVEY_MS;
-  const outdated = (await listPeers(deps)).filter(
-    (peer) => !peer.isMuted && peer.lostAt === null && peer.probedAt < since,
-  );
+  const outdated = listPeers(deps).filter((peer) => !peer.isMuted && peer.lostAt === null && peer.probedAt < since);
   const limit = pLimit(SURVEY_CONCURRENCY);
   const probe = async ({ cluster }: Peer): Promise<void> => {
     if (deps.clock.monotonicMs() > deadline || stopping.aborted) return;
@@ -126,13 +123,13 @@ async function detectOutage(
   stopping: AbortSignal,
 ): Promise<SharedOutage | null> {
   await survey(deps, lostAt, stopping);
-  const peers = (await listPeers(deps)).filter((peer) => !peer.isMuted);
+  const peers = listPeers(deps).filter((peer) => !peer.isMuted);
   const lost = peers.filter((one) => one.lostAt !== null && isLostTogether(one.lostAt, lostAt, one.periodMs));
   if (lost.length < 2) return null;
   const answered = peers.filter((one) => one.lostAt === null && one.probedAt >= lostAt);
-  const existing = await loadSharedOutages(deps.store);
+  const existing = loadSharedOutages(deps.store);
   const isFree = (name: string): boolean => !existing.some((outage) => isPartOf(outage, name));
-  const lead = await selectLead(
+  const lead = selectLead(
     deps,
     first,
     lost.filter(({ cluster }) => isFree(cluster.name)),
@@ -164,11 +161,11 @@ function isHeardWith(deps: WatchDeps, cluster: ClusterConfig, lead: ClusterConfi
 }
 
 /** A cluster that has an incident keeps its card, if another one that is probed as often can open a new one. */
-async function selectLead(deps: WatchDeps, first: ClusterConfig, lost: readonly Peer[]): Promise<ClusterConfig> {
+function selectLead(deps: WatchDeps, first: ClusterConfig, lost: readonly Peer[]): ClusterConfig {
   const ownPeriodMs = lost.find(({ cluster }) => cluster.name === first.name)?.periodMs ?? 0;
   const others = lost.filter(({ cluster, periodMs }) => periodMs <= ownPeriodMs && isHeardWith(deps, first, cluster));
   for (const cluster of [first, ...others.map((peer) => peer.cluster)])
-    if ((await deps.store.findOpenIncident(cluster.name)) === null) return cluster;
+    if (deps.store.findOpenIncident(cluster.name) === null) return cluster;
   return first;
 }
 
@@ -180,13 +177,13 @@ async function followOutage(
   probed: SharedOutage,
 ): Promise<void> {
   const { store, clock } = deps;
-  const isShown = await isShownByLead(deps, cluster, probed);
+  const isShown = isShownByLead(deps, cluster, probed);
   // Until something changes, only the lead looks at all clusters.
   if (isShown && probed.returnedAt === null && cluster.name !== probed.lead) return saveChange(deps, before, probed);
   const names = new Set([...probed.clusters, ...probed.elsewhere]);
-  const peers = (await listPeers(deps)).filter((peer) => names.has(peer.cluster.name));
+  const peers = listPeers(deps).filter((peer) => names.has(peer.cluster.name));
   const outage = noteReturnElsewhere(probed, peers);
-  const alerts = listFiringAlerts(await findWatchState(store, requireClusterName(outage.lead)));
+  const alerts = listFiringAlerts(findWatchState(store, requireClusterName(outage.lead)));
   const isFlapping = peers.every(({ lostAt }) => lostAt === null) && alerts.some((alert) => alert.isFlapping);
   const isOver = !isFlapping && hasSettled(outage, peers, clock.nowMs());
   if (isShown && peers.length > 1 && !isOver) return saveChange(deps, before, outage);
@@ -196,13 +193,13 @@ async function followOutage(
 }
 
 /** False if the lead is no longer monitored, or its card is closed although it still stands for this cluster. */
-async function isShownByLead(deps: WatchDeps, cluster: ClusterConfig, outage: SharedOutage): Promise<boolean> {
+function isShownByLead(deps: WatchDeps, cluster: ClusterConfig, outage: SharedOutage): boolean {
   const { store, chats } = deps;
   const lead = findCluster(deps, outage.lead);
   if (lead === undefined) return false;
-  if (getWatchPeriod(lead, await findWatchSetting(store, lead.name), getWatchScope(chats)) === null) return false;
-  if (outage.returnedAt !== null || (await store.findOpenIncident(lead.name)) !== null) return true;
-  return (await findHiddenIncident(store, cluster.name)) === null;
+  if (getWatchPeriod(lead, findWatchSetting(store, lead.name), getWatchScope(chats)) === null) return false;
+  if (outage.returnedAt !== null || store.findOpenIncident(lead.name) !== null) return true;
+  return findHiddenIncident(store, cluster.name) === null;
 }
 
 async function saveChange(
@@ -228,7 +225,7 @@ async function regroup(deps: WatchDeps, outage: SharedOutage, peers: readonly Pe
   const hasReturn = peers.some(({ lostAt }) => lostAt === null);
   const open: ClusterConfig[] = [];
   for (const cluster of missing) {
-    if ((await store.findOpenIncident(cluster.name)) !== null) open.push(cluster);
+    if (store.findOpenIncident(cluster.name) !== null) open.push(cluster);
     else if (hasReturn || cluster.name !== outage.lead || peers.length < 2) await reportAfresh(deps, cluster.name);
   }
   const lead = open.find(({ name }) => name === outage.lead) ?? open[0];

@@ -11,9 +11,7 @@ export async function doctor(ctx: CommandContext, name: string | null): Promise<
   const { deps } = ctx;
   const clusters = selectClusters(ctx, name);
   // A standalone console does not have the service's outlets, so this is one of its local checks.
-  const alerts = isStandaloneConsole(deps.chats)
-    ? []
-    : await checkAlertReach(deps.store, clusters, getServiceOutlets(deps));
+  const alerts = isStandaloneConsole(deps.chats) ? [] : checkAlertReach(deps.store, clusters, getServiceOutlets(deps));
   const isSelected = (cluster: string): boolean => clusters.some((each) => each.name === cluster);
   const checks = [...(await runDoctorChecks(deps, clusters)), ...alerts].filter(
     (check) => check.clusters?.every(isSelected) ?? true,

@@ -20,7 +20,7 @@ export async function escalateForDownInstances(
 ): Promise<void> {
   if (incident?.severity !== 'minor' || record.probe === null) return;
   const { endedAt } = record.probe;
-  const chosenAt = await findSeverityChoiceTime(deps.store, incident);
+  const chosenAt = findSeverityChoiceTime(deps.store, incident);
   const instances = judgeIncident(incident.owned, record).down.filter(
     ({ condition, since }) => condition === 'down' && since > chosenAt && since < endedAt,
   );
@@ -28,14 +28,14 @@ export async function escalateForDownInstances(
   if (headline === undefined) return;
 
   const escalated = await escalateIncident(deps, incident, 'major', headline);
-  const { next } = await loadRecord(deps.store, cluster.name);
+  const { next } = loadRecord(deps.store, cluster.name);
   const line = formatRelapse(escalated, 'escalated', headline, next?.title);
   await publishInChannel(deps, cluster, { code: 'relapse', since: endedAt, mentions: true }, line);
   deps.outbox.kick();
 }
 
 /** Returns when a user last lowered the incident's severity or opened it, or 0 if no user has. */
-async function findSeverityChoiceTime(store: Store, { id, origin, opened }: Incident): Promise<number> {
-  const lowered = (await store.listTimeline({ incident: id, kind: 'incident-deescalated' })).at(-1);
+function findSeverityChoiceTime(store: Store, { id, origin, opened }: Incident): number {
+  const lowered = store.listTimeline({ incident: id, kind: 'incident-deescalated' }).at(-1);
   return lowered?.recordedAt ?? (origin === 'person' ? opened.at : 0);
 }

@@ -30,11 +30,11 @@ export function saveHeartbeatOutcome(
 }
 
 /** A shell may lack the service's URL, so a current outcome is shown even if `isConfigured` is false. */
-export async function checkHeartbeat(
+export function checkHeartbeat(
   store: Pick<Store, 'getMeta'>,
   { isConfigured, now }: { readonly isConfigured: boolean; readonly now: number },
-): Promise<readonly DoctorCheck[]> {
-  const status = STATUS.safeParse(parseJson(await store.getMeta(META_KEYS.heartbeat))).data;
+): readonly DoctorCheck[] {
+  const status = STATUS.safeParse(parseJson(store.getMeta(META_KEYS.heartbeat))).data;
   if (status === undefined || Math.abs(now - status.at) > MAX_AGE_MS)
     return isConfigured ? [toCheck('warn', HEARTBEAT_TEXT.noService())] : [];
   return [describeOutcome(status.outcome, Math.max(0, now - status.at))];

@@ -64,7 +64,7 @@ async function attemptHeartbeat(deps: WatchDeps, options: HeartbeatOptions): Pro
 }
 
 async function findObstacle(deps: WatchDeps, options: HeartbeatOptions): Promise<HeartbeatOutcome | null> {
-  const monitored = await listMonitoredClusters(deps);
+  const monitored = listMonitoredClusters(deps);
   if (monitored.length === 0) return { kind: 'unmonitored' };
   const overdue = options.listOverdue();
   if (overdue.length > 0) return { kind: 'overdue', clusters: overdue };
@@ -73,27 +73,27 @@ async function findObstacle(deps: WatchDeps, options: HeartbeatOptions): Promise
     (cluster) => deps.webhook !== undefined || listChannelAddresses(deps.chats, cluster).length > 0,
   );
   if (alerting.length === 0) return { kind: 'no-destination' };
-  const unheard = await listWithoutChannel(deps, alerting, await options.listReachableChats());
+  const unheard = listWithoutChannel(deps, alerting, await options.listReachableChats());
   if (unheard.length === 0 || (await isWebhookWorking(deps))) return null;
   return { kind: 'unheard', clusters: unheard.map(({ name }) => name) };
 }
 
-async function listMonitoredClusters({ clusters, store, chats }: WatchDeps): Promise<readonly ClusterConfig[]> {
+function listMonitoredClusters({ clusters, store, chats }: WatchDeps): readonly ClusterConfig[] {
   const monitored: ClusterConfig[] = [];
   for (const cluster of clusters) {
-    const setting = await findWatchSetting(store, cluster.name);
+    const setting = findWatchSetting(store, cluster.name);
     if (getWatchPeriod(cluster, setting, getWatchScope(chats)) !== null) monitored.push(cluster);
   }
   return monitored;
 }
 
 /** Lists the clusters none of whose channels would get an alert. A connected chat can still refuse the bot in a channel. */
-async function listWithoutChannel(
+function listWithoutChannel(
   { store, chats }: WatchDeps,
   clusters: readonly ClusterConfig[],
   reachable: readonly Platform[],
-): Promise<readonly ClusterConfig[]> {
-  const stuck = (await store.dueCards(Number.MAX_SAFE_INTEGER)).filter(isStuckInChannel);
+): readonly ClusterConfig[] {
+  const stuck = store.dueCards(Number.MAX_SAFE_INTEGER).filter(isStuckInChannel);
   const isWorking = ({ platform, channel }: Address): boolean =>
     reachable.includes(platform) &&
     !stuck.some(({ address }) => address.platform === platform && address.channel === channel);
@@ -106,7 +106,7 @@ function isStuckInChannel({ parent, externalId, attempts }: Card): boolean {
 }
 
 async function isWebhookWorking({ store, webhook }: WatchDeps): Promise<boolean> {
-  if (webhook === undefined || (await findWebhookFailure(store))?.isRetrying === true) return false;
+  if (webhook === undefined || findWebhookFailure(store)?.isRetrying === true) return false;
   return webhook.isReachable();
 }
 

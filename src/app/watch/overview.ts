@@ -43,7 +43,7 @@ export async function showAllClusters(ctx: CommandContext, sinceMs: number | nul
   const root = await postOverview(ctx, clusters);
   if (sinceMs === null) return;
   for (const cluster of clusters) {
-    const message = await buildHistoryMessage(ctx, cluster, sinceMs);
+    const message = buildHistoryMessage(ctx, cluster, sinceMs);
     await ctx.post({ message, data: null }, ctx.address.thread ?? root);
   }
 }
@@ -123,18 +123,18 @@ async function summarize(ctx: CommandContext, cluster: ClusterConfig): Promise<C
   const { store, releases, clock, chats } = ctx.deps;
   const probed = await probeCluster(ctx, cluster, STATUS_POLICY);
   await recordOnce(ctx.deps, cluster, probed);
-  const updateChecks = parseUpdateState(await store.getMeta(META_KEYS.updateChecks(cluster.name)));
-  const setting = await findWatchSetting(store, cluster.name);
+  const updateChecks = parseUpdateState(store.getMeta(META_KEYS.updateChecks(cluster.name)));
+  const setting = findWatchSetting(store, cluster.name);
   const alerts = isMuted(setting, clock.nowMs()) ? 'muted' : 'on';
   const diagnosis = applyAcceptances(probed.observation, probed.diagnosis, releases);
-  const incident = await store.findOpenIncident(cluster.name);
-  const run = await store.findActiveRun(cluster.name);
+  const incident = store.findOpenIncident(cluster.name);
+  const run = store.findActiveRun(cluster.name);
   return {
     diagnosis,
     health: assessReportedHealth(probed.observation, diagnosis, { run, incident }),
     impact: assessImpact(probed.observation, probed.diagnosis),
     incident,
-    run: await findActiveRun(ctx, cluster),
+    run: findActiveRun(ctx, cluster),
     updates: listUpdateFindings({ ...probed, updateChecks, releases }).map(({ finding }) => finding),
     hosts: probed.observation.hostUpdates === undefined ? [] : listHostUpdates(probed.observation),
     alerts: getWatchPeriod(cluster, setting, getWatchScope(chats)) === null ? 'off' : alerts,

@@ -31,17 +31,17 @@ export function listNotificationAddresses(
 
 /** Gives the cluster's unresolved incident its cards, if the card of a shared outage has stood for it so far. */
 export async function showIncident(deps: WatchDeps, cluster: ClusterConfig): Promise<void> {
-  const incident = await findHiddenIncident(deps.store, cluster.name);
+  const incident = findHiddenIncident(deps.store, cluster.name);
   if (incident === null) return;
   const subject = { kind: 'incident', incident: incident.id } as const;
   for (const address of listNotificationAddresses(deps, cluster))
     await deps.store.addCard({ id: deps.ids.messageId(), subject, address, parent: null });
 }
 
-export async function findHiddenIncident(store: Store, cluster: ClusterName): Promise<Incident | null> {
-  const incident = await store.findOpenIncident(cluster);
+export function findHiddenIncident(store: Store, cluster: ClusterName): Incident | null {
+  const incident = store.findOpenIncident(cluster);
   if (incident === null) return null;
-  return (await store.listCards({ kind: 'incident', incident: incident.id })).length === 0 ? incident : null;
+  return store.listCards({ kind: 'incident', incident: incident.id }).length === 0 ? incident : null;
 }
 
 /** Posts at the top level, even while the cluster has an incident. */
@@ -146,7 +146,7 @@ export async function appendOnce(
 ): Promise<readonly TimelineEntry[]> {
   const [first] = entries;
   if (first?.cluster == null) return [];
-  const recent = await store.listTimeline({ cluster: first.cluster, limit: DEDUPE_WINDOW });
+  const recent = store.listTimeline({ cluster: first.cluster, limit: DEDUPE_WINDOW });
   const findExisting = (entry: NewTimelineEntry): TimelineEntry | undefined =>
     recent.find(
       (each) => Math.abs(clock.nowMs() - each.recordedAt) < REOPEN_GRACE_MS && dedupeKey(each) === dedupeKey(entry),

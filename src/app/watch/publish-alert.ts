@@ -28,9 +28,9 @@ const ACTOR = 'lockstep';
 
 export async function publishAlert(deps: WatchDeps, cluster: ClusterConfig, notification: Trouble): Promise<void> {
   const { alerts, shared, badSince } = notification;
-  const pkg = await loadPackaging(deps.store, cluster.name);
-  const before = await deps.store.findOpenIncident(cluster.name);
-  const stored = await loadRecord(deps.store, cluster.name);
+  const pkg = loadPackaging(deps.store, cluster.name);
+  const before = deps.store.findOpenIncident(cluster.name);
+  const stored = loadRecord(deps.store, cluster.name);
   const { problems } = stored.record;
   const worst = alerts.find((alert) => !isExplainedAlert(alert, problems)) ?? alerts[0];
   if (worst === undefined) return;
@@ -42,7 +42,7 @@ export async function publishAlert(deps: WatchDeps, cluster: ClusterConfig, noti
     severity: getIncidentSeverity(notification, stored.record.instances),
     origin: 'watch',
     because: { findings: alerts.map(({ kind }) => kind), since: badSince, headline },
-    isUnrelated: await isUnrelatedToLastIncident(deps.store, cluster.name, notification.problems),
+    isUnrelated: isUnrelatedToLastIncident(deps.store, cluster.name, notification.problems),
   };
   const isFollower = shared !== undefined && shared.lead !== cluster.name;
   if (!isFollower) await showIncident(deps, cluster);
@@ -50,7 +50,7 @@ export async function publishAlert(deps: WatchDeps, cluster: ClusterConfig, noti
   const incident = joined === null ? null : await escalateIncident(deps, joined, details.severity, headline);
   // The card of a new incident mentions people, and so does the line that reports a reopening or an escalation.
   const isUnchanged = incident !== null && incident.state === before?.state && incident.severity === before.severity;
-  const run = await deps.store.findActiveRun(cluster.name);
+  const run = deps.store.findActiveRun(cluster.name);
   const audible = listAudibleAlerts(notification, isUnchanged && run?.incident === incident.id ? run : null);
   const calls = notification.isNew && isUnchanged && audible.length > 0;
   if (calls) await requireNewAcknowledgment(deps, cluster.name);
@@ -87,7 +87,7 @@ function findRelapse(
 
 /** Call this before mentioning people about the cluster's incident, so that reminders follow unless a user answers. */
 export async function requireNewAcknowledgment({ store, clock }: WatchDeps, cluster: ClusterName): Promise<void> {
-  const incident = await store.findOpenIncident(cluster);
+  const incident = store.findOpenIncident(cluster);
   if (incident === null || incident.state === 'open') return;
   const attribution = { at: clock.nowMs(), by: ACTOR };
   await store.changeIncident({ incident: incident.id, change: { kind: 'unacknowledge' }, attribution });

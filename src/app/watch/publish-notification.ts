@@ -79,10 +79,10 @@ async function publishWarnings(
   cluster: ClusterConfig,
   { warnings, since }: NotificationOfKind<'warning'>,
 ): Promise<void> {
-  const pkg = await loadPackaging(deps.store, cluster.name);
-  const open = await deps.store.findOpenIncident(cluster.name);
+  const pkg = loadPackaging(deps.store, cluster.name);
+  const open = deps.store.findOpenIncident(cluster.name);
   const now = deps.clock.nowMs();
-  const stored = await loadRecord(deps.store, cluster.name);
+  const stored = loadRecord(deps.store, cluster.name);
   const { problems } = stored.record;
   const entries = warnings.map((warning): NewTimelineEntry => {
     const code = findLastCommand(warning.next)?.name === 'upgrade' ? 'offer' : 'warning';
@@ -158,16 +158,16 @@ async function publishReturn(
   notification: NotificationOfKind<'back'>,
 ): Promise<void> {
   const { members, titles, goodSince } = notification;
-  const [run] = await deps.store.listRuns({ cluster: cluster.name, limit: 1 });
+  const [run] = deps.store.listRuns({ cluster: cluster.name, limit: 1 });
   // The end of a run names the members that it has brought back. A member that was removed has not returned.
   const reported =
     run !== undefined && hasReportedReturn(run, goodSince) ? listAffectedMembers(run, 'await-ready') : [];
-  const online = Object.entries((await loadRecord(deps.store, cluster.name)).members?.states ?? {}).flatMap(
+  const online = Object.entries(loadRecord(deps.store, cluster.name).members?.states ?? {}).flatMap(
     ([member, state]) =>
       state === 'serving' && members.includes(member) && !reported.some((one) => one === member) ? member : [],
   );
   if (online.length + titles.length === 0) return;
-  const prefix = (await deps.store.findOpenIncident(cluster.name)) === null ? `${cluster.name}: ` : '';
+  const prefix = deps.store.findOpenIncident(cluster.name) === null ? `${cluster.name}: ` : '';
   const line = `${prefix}${formatPartialRecovery(online, notification)}`;
   const entry = buildEntry(cluster, null, { code: 'over', since: goodSince }, line);
   await publishEntries(deps, cluster, [{ ...entry, happenedAt: goodSince }]);
@@ -186,14 +186,14 @@ async function publishMitigation(
   cluster: ClusterConfig,
   notification: NotificationOfKind<'mitigated'>,
 ): Promise<void> {
-  const incident = await deps.store.findOpenIncident(cluster.name);
+  const incident = deps.store.findOpenIncident(cluster.name);
   if (incident === null) return;
   const { goodSince } = notification;
   const why = formatAlertMitigated(notification);
   await appendOnce(deps, [
     { ...buildEntry(cluster, incident, { code: 'over', since: goodSince }, why), happenedAt: goodSince },
   ]);
-  if (incident.state === 'mitigated' || (await loadIncidentRecord(deps.store, incident)).isLeftToUsers) return;
+  if (incident.state === 'mitigated' || loadIncidentRecord(deps.store, incident).isLeftToUsers) return;
   const attribution = { at: deps.clock.nowMs(), by: ACTOR };
   await deps.store.changeIncident({ incident: incident.id, change: { kind: 'mitigate', why }, attribution });
 }
@@ -204,10 +204,10 @@ async function publishAllClear(
   cluster: ClusterConfig,
   notification: NotificationOfKind<'over'>,
 ): Promise<void> {
-  const incident = await deps.store.findOpenIncident(cluster.name);
+  const incident = deps.store.findOpenIncident(cluster.name);
   if (incident === null) return;
-  const owned = await loadIncidentRecord(deps.store, incident);
-  const runs = await deps.store.listRuns({ cluster: cluster.name, limit: RECENT_RUNS });
+  const owned = loadIncidentRecord(deps.store, incident);
+  const runs = deps.store.listRuns({ cluster: cluster.name, limit: RECENT_RUNS });
   const rows = listProblemRows(owned, runs.toReversed(), deps.clock.nowMs());
   const summary = joinSentences(
     formatAlertResolved(notification, rows),

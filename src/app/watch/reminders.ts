@@ -25,11 +25,11 @@ const INTERVALS_MS = [15 * 60_000, HOUR_MS, 4 * HOUR_MS, 12 * HOUR_MS, DAY_MS];
 
 export async function remindOfPausedRun(deps: WatchDeps, cluster: ClusterConfig): Promise<void> {
   const { store, clock } = deps;
-  const run = await store.findActiveRun(cluster.name);
+  const run = store.findActiveRun(cluster.name);
   if (run?.state !== 'paused') return;
-  const pause = (await store.listTimeline({ run: run.id, kind: 'run-paused' })).at(-1);
+  const pause = store.listTimeline({ run: run.id, kind: 'run-paused' }).at(-1);
   if (pause === undefined) return;
-  const sent = await store.listTimeline({ run: run.id, kind: 'watch-said', after: pause.sequence });
+  const sent = store.listTimeline({ run: run.id, kind: 'watch-said', after: pause.sequence });
   const now = clock.nowMs();
   if (!isDue(pause, sent, now)) return;
   const text = formatPauseReminder(cluster.name, run, Math.max(0, now - pause.recordedAt));
@@ -49,22 +49,22 @@ interface WaitingIncident {
 /** In a shared outage, the first cluster that is waiting posts one reminder for all. The webhook gets one per incident. */
 export async function remindOfAlert(deps: WatchDeps, cluster: ClusterConfig): Promise<void> {
   const { store, clock } = deps;
-  const own = await findWaitingIncident(deps, cluster);
+  const own = findWaitingIncident(deps, cluster);
   if (own === null) return;
-  const outage = (await loadSharedOutages(store)).find((each) => isPartOf(each, cluster.name));
+  const outage = loadSharedOutages(store).find((each) => isPartOf(each, cluster.name));
   // The clusters are returning, and those that do not will mention people themselves.
   if (outage?.returnedAt != null) return;
   const group = outage === undefined ? [cluster.name] : [...new Set([outage.lead, ...outage.clusters])];
   const configs = group.flatMap((name) => findCluster(deps, name) ?? []);
-  const found = await Promise.all(configs.map((each) => findWaitingIncident(deps, each)));
+  const found = configs.map((each) => findWaitingIncident(deps, each));
   const waiting = found.flatMap((each) => each?.incident ?? []);
   const { incident, call } = own;
   if (waiting[0]?.id !== incident.id) return;
 
   const now = clock.nowMs();
-  if (!isDue(call, await listRemindersSince(store, call, configs), now)) return;
-  const { record, headline } = await loadRecord(store, cluster.name);
-  const problems = selectProblems(await loadIncidentRecord(store, incident), record);
+  if (!isDue(call, listRemindersSince(store, call, configs), now)) return;
+  const { record, headline } = loadRecord(store, cluster.name);
+  const problems = selectProblems(loadIncidentRecord(store, incident), record);
   const titles = [...(headline?.isApiDown === true ? [headline.text] : []), ...problems.map(({ title }) => title)];
   const waitingMs = Math.max(0, now - call.recordedAt);
   const text = formatAlertReminder(incident, waiting, titles, waitingMs);
@@ -88,27 +88,24 @@ function buildReminder(
 }
 
 /** Returns the cluster's incident if it needs reminders. */
-async function findWaitingIncident(
-  { store, clock, chats }: WatchDeps,
-  cluster: ClusterConfig,
-): Promise<WaitingIncident | null> {
-  const incident = await store.findOpenIncident(cluster.name);
+function findWaitingIncident({ store, clock, chats }: WatchDeps, cluster: ClusterConfig): WaitingIncident | null {
+  const incident = store.findOpenIncident(cluster.name);
   if (incident === null || incident.severity === 'minor') return null;
-  const setting = await findWatchSetting(store, cluster.name);
+  const setting = findWatchSetting(store, cluster.name);
   if (isMuted(setting, clock.nowMs()) || getWatchPeriod(cluster, setting, getWatchScope(chats)) === null) return null;
-  if (listOpenProblems(await loadIncidentRecord(store, incident)).length === 0) return null;
-  const call = await findUnansweredCall(store, incident);
+  if (listOpenProblems(loadIncidentRecord(store, incident)).length === 0) return null;
+  const call = findUnansweredCall(store, incident);
   return call === null ? null : { incident, call };
 }
 
 /** Each call starts the intervals afresh. */
-async function listRemindersSince(
+function listRemindersSince(
   store: Store,
   call: TimelineEntry,
   group: readonly ClusterConfig[],
-): Promise<readonly TimelineEntry[]> {
-  const later = await Promise.all(
-    group.map(({ name }) => store.listTimeline({ cluster: name, kind: 'watch-said', after: call.sequence })),
+): readonly TimelineEntry[] {
+  const later = group.map(({ name }) =>
+    store.listTimeline({ cluster: name, kind: 'watch-said', after: call.sequence }),
   );
   const reminders = later.flat().filter(({ says }) => says?.[0]?.code === 'reminder' && says[0].isImplied !== true);
   return reminders.toSorted(bySequence);

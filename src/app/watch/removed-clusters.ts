@@ -18,13 +18,13 @@ export async function closeRemovedClusters(
   removed: readonly ClusterName[] = [],
 ): Promise<readonly string[]> {
   const { store, clock, clusters } = deps;
-  const incidents = await store.listIncidents({ states: ['open', 'acknowledged', 'mitigated'] });
+  const incidents = store.listIncidents({ states: ['open', 'acknowledged', 'mitigated'] });
   const lines: string[] = [];
   for (const cluster of new Set([...removed, ...incidents.map((one) => one.cluster)])) {
     if (clusters.some(({ name }) => name === cluster)) continue;
     await withRecordLock(store, cluster, () => closeProblems(deps, cluster));
     await store.setMeta(META_KEYS.watchState(cluster), serializeWatchState(INITIAL_WATCH_STATE));
-    if ((await findWatchSetting(store, cluster)).on === false) lines.push(REMOVED_CLUSTER.wasUnmonitored(cluster));
+    if (findWatchSetting(store, cluster).on === false) lines.push(REMOVED_CLUSTER.wasUnmonitored(cluster));
     const incident = incidents.find((one) => one.cluster === cluster);
     if (incident === undefined) continue;
     await store.changeIncident({
@@ -39,7 +39,7 @@ export async function closeRemovedClusters(
 }
 
 async function closeProblems(deps: Deps, cluster: ClusterName): Promise<void> {
-  const { record: before, members } = await loadRecord(deps.store, cluster);
+  const { record: before, members } = loadRecord(deps.store, cluster);
   const { record, ended } = closeRecord(before);
   const entries = buildEndedEntries({ cluster, at: deps.clock.nowMs(), since: null }, before, ended);
   await saveRecord(deps, cluster, { record, members }, entries);

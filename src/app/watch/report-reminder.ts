@@ -20,10 +20,10 @@ export async function remindOfDraftReports(
   cluster: Pick<ClusterConfig, 'name'>,
 ): Promise<void> {
   const now = clock.nowMs();
-  const after = Number(await store.getMeta(META_KEYS.reportRemindersAfter));
-  const incidents = await store.listIncidents({ cluster: cluster.name, states: ['resolved'], limit: RECENT_INCIDENTS });
+  const after = Number(store.getMeta(META_KEYS.reportRemindersAfter));
+  const incidents = store.listIncidents({ cluster: cluster.name, states: ['resolved'], limit: RECENT_INCIDENTS });
   for (const incident of incidents.filter((each) => isDue(each, after, now))) {
-    if (await wasReminded(store, incident)) continue;
+    if (wasReminded(store, incident)) continue;
     const payload = { code: 'incident-report-reminder', incident: incident.id } as const;
     await store.appendTimeline([addEntryText(buildIncidentEntry(incident, { at: now, by: 'lockstep' }, payload))], now);
     outbox.kick();
@@ -35,7 +35,7 @@ function isDue({ severity, resolved, writeUp }: Incident, after: number, now: nu
   return now - resolved.at >= DELAY_MS && now - resolved.at <= MAX_DELAY_MS;
 }
 
-async function wasReminded(store: Store, { id }: Incident): Promise<boolean> {
-  const notes = await store.listTimeline({ incident: id, kind: 'note' });
+function wasReminded(store: Store, { id }: Incident): boolean {
+  const notes = store.listTimeline({ incident: id, kind: 'note' });
   return notes.some(({ incident, says }) => incident === id && says?.[0]?.code === 'incident-report-reminder');
 }

@@ -153,7 +153,7 @@ interface LoopState {
 /** Runs one iteration and returns the delay until the next, in ms. */
 async function runIteration(context: LoopContext, cluster: ClusterConfig, loopState: LoopState): Promise<number> {
   const { deps, options, limit, stopping, updateChecker } = context;
-  const setting = await findWatchSetting(deps.store, cluster.name);
+  const setting = findWatchSetting(deps.store, cluster.name);
   const periodMs = getWatchPeriod(cluster, setting, getWatchScope(deps.chats));
   await remind(deps, cluster, loopState, { isOn: periodMs !== null, isMuted: isMuted(setting, deps.clock.nowMs()) });
   if (periodMs === null) {
@@ -171,7 +171,7 @@ async function runIteration(context: LoopContext, cluster: ClusterConfig, loopSt
   return limit(async () => {
     if (stopping.aborted) return 0;
     options.onProbe?.(cluster, deps.clock.monotonicMs() - loopState.dueAt);
-    const before = loopState.cached ?? { state: await findWatchState(deps.store, cluster.name), writtenAt: null };
+    const before = loopState.cached ?? { state: findWatchState(deps.store, cluster.name), writtenAt: null };
     const { again, ...cached } = await watchOnce(deps, cluster, setting, before, { stopping, updateChecker });
     loopState.cached = cached;
     const wait = computeNextProbeDelay({ periodMs, again, random: randomFraction(deps) });

@@ -22,7 +22,7 @@ import { parseJson } from '../../domain/common/json.ts';
 
 export interface UpdateChecker {
   /** Returns the results of the cluster's last update checks, including those from before a restart. */
-  loadState(cluster: ClusterName): Promise<UpdateCheckState>;
+  loadState(cluster: ClusterName): UpdateCheckState;
   /** Starts a background check of the members that are due. Does nothing if a check of this cluster is in progress. */
   check(cluster: ClusterConfig, observation: ClusterObservation): void;
   /** Resolves when no update check is in progress, which is soon after monitoring stops. */
@@ -44,8 +44,8 @@ export function createUpdateChecker(
   const states = new Map<ClusterName, UpdateCheckState>();
   const inProgress = new Map<ClusterName, Promise<void>>();
 
-  async function loadState(cluster: ClusterName): Promise<UpdateCheckState> {
-    const state = states.get(cluster) ?? parseUpdateState(await store.getMeta(META_KEYS.updateChecks(cluster)));
+  function loadState(cluster: ClusterName): UpdateCheckState {
+    const state = states.get(cluster) ?? parseUpdateState(store.getMeta(META_KEYS.updateChecks(cluster)));
     states.set(cluster, state);
     return state;
   }
@@ -62,13 +62,13 @@ export function createUpdateChecker(
         said: answer.text,
       });
     }
-    const state = withUpdateCheck(await loadState(cluster.name), trackingMember, answer, clock.nowMs());
+    const state = withUpdateCheck(loadState(cluster.name), trackingMember, answer, clock.nowMs());
     states.set(cluster.name, state);
     await store.setMeta(META_KEYS.updateChecks(cluster.name), JSON.stringify(state));
   }
 
   async function checkDueMembers(cluster: ClusterConfig, observation: ClusterObservation): Promise<void> {
-    const due = listDueForUpdateCheck(await loadState(cluster.name), observation, clock.nowMs());
+    const due = listDueForUpdateCheck(loadState(cluster.name), observation, clock.nowMs());
     for (const trackingMember of due) await limit(checkMember, cluster, trackingMember);
   }
 

@@ -126,7 +126,7 @@ export async function handleWatch(ctx: CommandContext, args: WatchArgs): Promise
 }
 
 async function confirm(ctx: CommandContext, cluster: ClusterConfig, reply: Message | null): Promise<void> {
-  if (reply !== null) await ctx.post({ message: reply, data: watchData([await loadWatchStatus(ctx, cluster)]) });
+  if (reply !== null) await ctx.post({ message: reply, data: watchData([loadWatchStatus(ctx, cluster)]) });
 }
 
 /** Without a cluster's name in its place, the words after a duration could be a mistyped one. */
@@ -150,7 +150,7 @@ async function mute(ctx: CommandContext, cluster: ClusterConfig, { until, reason
 
 /** `watch prod` may have been meant to turn monitoring on, so the reply says how. */
 async function showSetting(ctx: CommandContext, cluster: ClusterConfig): Promise<void> {
-  const { periodMs } = await loadWatchStatus(ctx, cluster);
+  const { periodMs } = loadWatchStatus(ctx, cluster);
   const reply = periodMs === null ? { title: formatNotMonitored(cluster.name), remarks: '' } : null;
   await postSettings(ctx, reply, [cluster]);
 }
@@ -160,17 +160,17 @@ async function postSettings(
   reply: SettingReply | null,
   clusters: readonly ClusterConfig[],
 ): Promise<void> {
-  const shown = await Promise.all(clusters.map((cluster) => loadWatchStatus(ctx, cluster)));
-  const failure = ctx.deps.webhook === undefined ? null : await findWebhookFailure(ctx.deps.store);
+  const shown = clusters.map((cluster) => loadWatchStatus(ctx, cluster));
+  const failure = ctx.deps.webhook === undefined ? null : findWebhookFailure(ctx.deps.store);
   await ctx.post({ message: watchMessage(reply, shown, failure?.reason), data: watchData(shown) });
 }
 
-async function loadWatchStatus({ deps }: CommandContext, cluster: ClusterConfig): Promise<WatchedCluster> {
+function loadWatchStatus({ deps }: CommandContext, cluster: ClusterConfig): WatchedCluster {
   const { store, clock } = deps;
-  const setting = await findWatchSetting(store, cluster.name);
-  const state = await findWatchState(store, cluster.name);
-  const incident = await store.findOpenIncident(cluster.name);
-  const { record, members } = await loadRecord(store, cluster.name);
+  const setting = findWatchSetting(store, cluster.name);
+  const state = findWatchState(store, cluster.name);
+  const incident = store.findOpenIncident(cluster.name);
+  const { record, members } = loadRecord(store, cluster.name);
   return {
     cluster: cluster.name,
     accepted: listAccepted(record.problems).filter((warning) => !hasExpired(warning, clock.nowMs())),

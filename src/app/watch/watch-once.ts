@@ -69,7 +69,7 @@ export async function watchOnce(
   options: WatchPassOptions = {},
 ): Promise<WatchPassResult> {
   const now = deps.clock.monotonicMs();
-  const { problems } = (await loadRecord(deps.store, cluster.name)).record;
+  const { problems } = loadRecord(deps.store, cluster.name).record;
   const periodMs = getWatchPeriod(cluster, setting, 'configured') ?? 0;
   const skipsLinkTests = !isLinkTestDue({ sinceLastMs: now - (before.linksTestedAt ?? -Infinity), periodMs, problems });
   const result = await runPass(deps, cluster, setting, before, { ...options, skipsLinkTests });
@@ -88,17 +88,17 @@ async function runPass(
   }: WatchPassOptions & { readonly skipsLinkTests: boolean },
 ): Promise<WatchPassResult> {
   const { store, prober, releases } = deps;
-  const runBefore = await findRunInProgress(store, cluster.name);
+  const runBefore = findRunInProgress(store, cluster.name);
   const observation = await raceWithAbort(prober.probe(cluster, { skipsLinkTests, isMonitoring: true }), stopping);
   // The cluster may have left the configuration during the probe.
   if (observation === undefined || findCluster(deps, cluster.name) === undefined) return { ...before, again: false };
   const diagnosis = diagnose(observation, releases);
-  const run = await findRunInProgress(store, cluster.name);
+  const run = findRunInProgress(store, cluster.name);
   // A run that started, went on or ended during the probe has also affected its result.
   const runs = [runBefore, run].filter((one) => one !== null);
   const scope = getRunScope(runs, observation.startedAt);
   const conditions = { isMuted: isMuted(setting, deps.clock.nowMs()), awaitsRun: runs.length > 0 };
-  const updateState = updateChecker === null ? {} : await updateChecker.loadState(cluster.name);
+  const updateState = updateChecker === null ? {} : updateChecker.loadState(cluster.name);
   const updates = listUpdateFindings({ observation, diagnosis, updateChecks: updateState, releases });
   const snapshot = { cluster, observation, diagnosis, releases };
   const assessed = assessDiagnosis(buildReportedTriage(snapshot, run && toActiveRun(run)), observation.endedAt, scope);
@@ -145,7 +145,7 @@ async function runPass(
     return { state, writtenAt, again, failure: await noteRecorded(deps, cluster, before.failure) };
   } catch (error) {
     if (!(error instanceof StoreError)) throw error;
-    const { record } = applyProbe(deps, (before.failure ?? (await loadRecord(store, cluster.name))).record, snapshot);
+    const { record } = applyProbe(deps, (before.failure ?? loadRecord(store, cluster.name)).record, snapshot);
     const failure = { ...(before.failure ?? { state: told, isReported: false, goodPasses: 0 }), record };
     const decision = decide(failure.state, { record, incident: null });
     const report = { error, failure, decision, pkg: getPackaging(diagnosis), isMuted: conditions.isMuted };
@@ -178,7 +178,7 @@ async function saveState(
   return now;
 }
 
-async function findRunInProgress(store: Store, cluster: ClusterName): Promise<Run | null> {
-  const run = await store.findActiveRun(cluster);
+function findRunInProgress(store: Store, cluster: ClusterName): Run | null {
+  const run = store.findActiveRun(cluster);
   return run !== null && isRunInProgress(run) ? run : null;
 }

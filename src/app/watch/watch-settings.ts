@@ -74,11 +74,10 @@ export function withoutMute({ on, onSince, by, offReason }: WatchSetting): Watch
   return { on, onSince, by, offReason, mutedUntil: null };
 }
 
-export async function findWatchSetting(store: Pick<Store, 'getMeta'>, cluster: ClusterName): Promise<WatchSetting> {
-  const setting =
-    SETTING.safeParse(parseJson(await store.getMeta(META_KEYS.watchSetting(cluster)))).data ?? NO_OVERRIDE;
+export function findWatchSetting(store: Pick<Store, 'getMeta'>, cluster: ClusterName): WatchSetting {
+  const setting = SETTING.safeParse(parseJson(store.getMeta(META_KEYS.watchSetting(cluster)))).data ?? NO_OVERRIDE;
   // People may have heard more since a restored backup was made.
-  const restoredAt = Number(await store.getMeta(META_KEYS.restoredAt));
+  const restoredAt = Number(store.getMeta(META_KEYS.restoredAt));
   return restoredAt > (setting.onSince ?? 0) ? { ...setting, onSince: restoredAt } : setting;
 }
 
@@ -100,7 +99,7 @@ export async function reportAfresh(
   { store, clock }: Pick<WatchDeps, 'store' | 'clock'>,
   cluster: ClusterName,
 ): Promise<void> {
-  await saveWatchSetting(store, cluster, { ...(await findWatchSetting(store, cluster)), onSince: clock.nowMs() });
+  await saveWatchSetting(store, cluster, { ...findWatchSetting(store, cluster), onSince: clock.nowMs() });
 }
 
 /** A mute that stayed stored would apply again if the clock were set back. */
@@ -108,7 +107,7 @@ export async function dropExpiredMute(
   { store, clock }: Pick<WatchDeps, 'store' | 'clock'>,
   cluster: ClusterName,
 ): Promise<void> {
-  const setting = await findWatchSetting(store, cluster);
+  const setting = findWatchSetting(store, cluster);
   if (setting.mutedUntil !== null && setting.mutedUntil <= clock.nowMs())
     await saveWatchSetting(store, cluster, withoutMute(setting));
 }

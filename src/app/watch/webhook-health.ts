@@ -21,14 +21,14 @@ const FAILURE = z.object({
 /** A receiver that is only restarting is back within this time. */
 const REPORT_AFTER_MS = 4 * MINUTE_MS;
 
-export async function findWebhookFailure(store: Pick<Store, 'getMeta'>): Promise<z.infer<typeof FAILURE> | null> {
-  return FAILURE.safeParse(parseJson(await store.getMeta(META_KEYS.webhookFailure))).data ?? null;
+export function findWebhookFailure(store: Pick<Store, 'getMeta'>): z.infer<typeof FAILURE> | null {
+  return FAILURE.safeParse(parseJson(store.getMeta(META_KEYS.webhookFailure))).data ?? null;
 }
 
 /** An event that the receiver has rejected is lost, so that is reported at once. */
 export async function recordWebhookResult(deps: WatchDeps, result: DeliveryResult): Promise<void> {
   const { store, clock, metrics } = deps;
-  const before = await findWebhookFailure(store);
+  const before = findWebhookFailure(store);
   if (result.kind === 'delivered') {
     metrics?.recordWebhook(null);
     if (before?.isReported === true) await postInAllChannels(deps, WEBHOOK_TEXT.works());

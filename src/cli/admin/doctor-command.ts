@@ -86,11 +86,11 @@ async function collectChecks(
   const localChecks = async (): Promise<readonly DoctorCheck[]> => [
     ...(await runLocalChecksWithoutLock(withoutTokenWarnings(setup))),
     ...(await checkChats({ ...setup.config, clusters }, query.deps)),
-    ...(skipsAlerts ? [] : await checkAlertsFromShell(query.deps.store, { ...setup.config, clusters })),
-    ...(await checkHeartbeat(query.deps.store, {
+    ...(skipsAlerts ? [] : checkAlertsFromShell(query.deps.store, { ...setup.config, clusters })),
+    ...checkHeartbeat(query.deps.store, {
       isConfigured: setup.config.heartbeatUrl !== null,
       now: query.deps.clock.nowMs(),
-    })),
+    }),
   ];
   try {
     return await runDoctorChecks({ ...query.deps, localChecks }, clusters);

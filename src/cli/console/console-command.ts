@@ -109,7 +109,7 @@ async function runConsole(setup: Setup, options: ConsoleOptions, failpoints: Fai
     return await runSession(lockstep, session, terminal);
   } finally {
     await watch.stop();
-    const scheduled = await listScheduledRuns(lockstep);
+    const scheduled = listScheduledRuns(lockstep);
     await lockstep.stop();
     warnAboutScheduledRuns(scheduled, setup);
     if (setup.rehearsal?.pid !== undefined) {
@@ -124,14 +124,14 @@ async function runConsole(setup: Setup, options: ConsoleOptions, failpoints: Fai
 async function abortOpenRuns({ store, deps }: Lockstep): Promise<void> {
   const open = ['awaiting-approval', 'approved', 'running', 'paused'] as const;
   const explanation = [{ code: 'text', text: 'The simulated cluster was reset.' }] as const;
-  for (const { id } of await store.listRuns({ states: open }))
+  for (const { id } of store.listRuns({ states: open }))
     await store.changeState({ run: id, from: open, to: 'aborted', at: deps.clock.nowMs(), explanation, entries: [] });
 }
 
 /** A database error must not prevent the shutdown. The command that ran into it has already reported it. */
-async function listScheduledRuns({ store }: Lockstep): Promise<readonly Run[]> {
+function listScheduledRuns({ store }: Lockstep): readonly Run[] {
   try {
-    return (await store.listRuns({ states: ['approved'] })).filter(isScheduled);
+    return store.listRuns({ states: ['approved'] }).filter(isScheduled);
   } catch (error) {
     if (error instanceof StoreError) return [];
     throw error;
@@ -178,7 +178,7 @@ export function openLockstep(
     localChecks: async (store) => [
       ...(await runLocalChecks(setup, store)),
       ...(await checkTokens(setup, log)),
-      ...(await checkAlertsFromShell(store, config)),
+      ...checkAlertsFromShell(store, config),
     ],
     failpoints,
   });
@@ -206,20 +206,20 @@ async function runSession(lockstep: Lockstep, session: ConsoleSession, terminal:
     printStderr(`lockstep: ${formatConsoleStopping('own')}`);
     return 130;
   }
-  const code = await computeExitCode(lockstep, session, await reconciled);
+  const code = computeExitCode(lockstep, session, await reconciled);
   return reportLostOutput(terminal.output) ? 1 : code;
 }
 
 /** Returns 1 if a run handled by this console was unsuccessful or a command threw, and 0 otherwise. */
-async function computeExitCode(
+function computeExitCode(
   lockstep: Lockstep,
   session: ConsoleSession,
   reconciled: Awaited<ReturnType<Lockstep['reconcile']>>,
-): Promise<number> {
+): number {
   if (session.threw || lockstep.orphanedRuns.aborted) return 1;
   const handled = new Set([...session.runs, ...reconciled.map((run) => run.id)]);
   for (const id of handled) {
-    const run = await lockstep.store.findRun(id);
+    const run = lockstep.store.findRun(id);
     if (run !== null && UNSUCCESSFUL_STATES.has(run.state)) return 1;
   }
   return 0;

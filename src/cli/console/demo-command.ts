@@ -243,14 +243,14 @@ function printSummary(display: Display, result: string, report: string): void {
  */
 async function exportTimeline({ store, deps }: Lockstep, name: string, dir: string): Promise<string> {
   const cluster = requireClusterName(name);
-  const entries = await store.listTimeline({ cluster });
-  const [incident] = await store.listIncidents({ cluster, limit: 1 });
+  const entries = store.listTimeline({ cluster });
+  const [incident] = store.listIncidents({ cluster, limit: 1 });
   const whole = { kind: 'cluster', name, cluster, incident: null, entries } as const;
   mkdirSync(dir, { recursive: true, mode: 0o700 });
   const pathOf = (format: string): string => join(dir, `timeline-${name}.${format}`);
   for (const format of REPORT_FORMATS) {
     const isOfIncident = format === 'html' && incident !== undefined;
-    const subject = await (isOfIncident ? loadIncidentSubject(deps, incident) : loadReportSubject(deps, whole));
+    const subject = isOfIncident ? loadIncidentSubject(deps, incident) : loadReportSubject(deps, whole);
     const file = await renderExportFile(deps, subject, format);
     if (file.ok) writeFileSync(pathOf(format), file.value.bytes, { mode: 0o600 });
   }

@@ -73,7 +73,7 @@ export async function createQueryDeps(
   const log = await createQueryLog(config);
   const connect = (): Transport => createSshTransport({ clock, timers, log, agentSocket: config.agentSocket });
   const transport = connect();
-  const installation = await store.getMeta(META_KEYS.installation);
+  const installation = store.getMeta(META_KEYS.installation);
   const version = readVersion();
   const cacheDir = findCacheDir();
   const cache = cacheDir === null ? null : { directory: cacheDir, version, log };

@@ -132,8 +132,8 @@ async function collectAnswer(shared: AppDeps, query: Query, values: Readonly<Rec
   const found = diagnose(last, deps.releases);
   // `check` is about a change, for which an accepted warning counts like any other.
   if (query.command.name === 'check') return { cards, observation: last, health: assessHealth(found) };
-  const run = await deps.store.findActiveRun(last.cluster);
-  const incident = await deps.store.findOpenIncident(last.cluster);
+  const run = deps.store.findActiveRun(last.cluster);
+  const incident = deps.store.findOpenIncident(last.cluster);
   const health = assessReportedHealth(last, applyAcceptances(last, found, deps.releases), { run, incident });
   return { cards, observation: last, health };
 }

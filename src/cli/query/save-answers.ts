@@ -20,10 +20,10 @@ export async function saveAnswers(
   for (const { observation } of replies) {
     const cluster = deps.clusters.find(({ name }) => name === observation?.cluster);
     if (cluster === undefined || observation === undefined) continue;
-    const run = await findActiveRun({ deps, address: SHELL_ADDRESS }, cluster);
+    const run = findActiveRun({ deps, address: SHELL_ADDRESS }, cluster);
     probed.push({ access: cluster.ssh.access, run, observation, answers: answers.get(cluster.name) ?? [] });
   }
-  const installation = await deps.store.getMeta(META_KEYS.installation);
+  const installation = deps.store.getMeta(META_KEYS.installation);
   const text = formatSavedAnswers({ version: deps.codeVersion, installation }, probed);
   if (Buffer.byteLength(text) > MAX_SAVED_ANSWERS_MIB * 2 ** 20) {
     return err({

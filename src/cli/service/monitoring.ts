@@ -72,7 +72,7 @@ export function startMonitoringServer(options: MonitoringOptions): MonitoringSer
       },
       '/metrics': async () => ({
         status: 200,
-        text: await registry.read(service === null ? EMPTY_GAUGES : await collectGauges(service, measureOldest)),
+        text: await registry.read(service === null ? EMPTY_GAUGES : collectGauges(service, measureOldest)),
         contentType: registry.contentType,
       }),
     },
@@ -100,28 +100,23 @@ const EMPTY_GAUGES: ScrapeData = { clusters: [], runs: [], cards: [], chats: [] 
  * The service is ready if at least one chat is connected, so that an outage of one platform does not affect the other.
  * A service without chats only needs its database.
  */
-async function readyPage({ store, chats }: MonitoredService): Promise<EndpointResponse> {
+function readyPage({ store, chats }: MonitoredService): EndpointResponse {
   // Throws if the database cannot be read.
-  await store.getMeta(META_KEYS.installation);
+  store.getMeta(META_KEYS.installation);
   if (chats.length === 0) return { status: 200, text: 'ok\n' };
   const lines = chats.map(({ platform, isUp }) => `${platform}: ${isUp() ? 'connected' : 'not connected'}\n`);
   return { status: chats.some(({ isUp }) => isUp()) ? 200 : 503, text: lines.join('') };
 }
 
-async function collectGauges(
-  { store, clusters, chats }: MonitoredService,
-  measureOldest: MeasureOldest,
-): Promise<ScrapeData> {
+function collectGauges({ store, clusters, chats }: MonitoredService, measureOldest: MeasureOldest): ScrapeData {
   const scope = getWatchScope(new Map(chats.map(({ platform }) => [platform, true])));
-  const due = await store.dueCards(Number.MAX_SAFE_INTEGER);
+  const due = store.dueCards(Number.MAX_SAFE_INTEGER);
   return {
-    clusters: await Promise.all(
-      clusters.map(async (cluster) => ({
-        name: cluster.name,
-        members: cluster.members.map(({ name }) => name),
-        watchEveryMs: getWatchPeriod(cluster, await findWatchSetting(store, cluster.name), scope),
-      })),
-    ),
+    clusters: clusters.map((cluster) => ({
+      name: cluster.name,
+      members: cluster.members.map(({ name }) => name),
+      watchEveryMs: getWatchPeriod(cluster, findWatchSetting(store, cluster.name), scope),
+    })),
     runs: store.countRuns(),
     cards: chats.map(({ platform }) => {
       const ids = due.filter(({ address }) => address.platform === platform).map(({ id }) => id);

@@ -41,7 +41,7 @@ export function createReloadQueue(options: ReloadQueueOptions): ReloadQueue {
     await previous;
     try {
       const before = clusters.map(({ name }) => name);
-      const result = await reload({ read, config, clusters, store: running.lockstep.store });
+      const result = reload({ read, config, clusters, store: running.lockstep.store });
       if (result.ok) {
         config = result.config;
         running.reconfigured();

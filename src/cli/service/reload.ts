@@ -31,13 +31,13 @@ export type ReloadResult =
   | { readonly ok: true; readonly config: Config; readonly lines: readonly string[] }
   | { readonly ok: false; readonly lines: readonly string[] };
 
-export async function reload({ read, config, clusters, store }: ReloadInput): Promise<ReloadResult> {
+export function reload({ read, config, clusters, store }: ReloadInput): ReloadResult {
   const loaded = read();
   if (!loaded.ok) return rejectReload(loaded.error);
   const next = loaded.value;
   const names = new Set(next.clusters.map(({ name }) => name));
   const removed = clusters.filter(({ name }) => !names.has(name));
-  const problems = (await Promise.all(removed.map((cluster) => findRemovalBlockers(store, cluster, next)))).flat();
+  const problems = removed.map((cluster) => findRemovalBlockers(store, cluster, next)).flat();
   if (problems.length > 0) return rejectReload(problems);
   clusters.splice(0, clusters.length, ...next.clusters);
   const needsRestart = RESTART_ONLY_SETTINGS.filter((key) => JSON.stringify(next[key]) !== JSON.stringify(config[key]));
@@ -52,12 +52,12 @@ export async function reload({ read, config, clusters, store }: ReloadInput): Pr
  * Returns an error if a cluster that is being removed has an active or scheduled run, which users could then neither
  * see nor stop.
  */
-async function findRemovalBlockers(
+function findRemovalBlockers(
   store: ReloadInput['store'],
   { name }: ClusterConfig,
   { clustersPath }: Config,
-): Promise<readonly ConfigProblem[]> {
-  const [run] = await store.listRuns({ cluster: name, states: ['approved', 'running', 'paused'] });
+): readonly ConfigProblem[] {
+  const [run] = store.listRuns({ cluster: name, states: ['approved', 'running', 'paused'] });
   if (run === undefined) return [];
   const file = clustersPath ?? 'clusters.yaml';
   return [{ severity: 'error', file, line: null, where: `clusters.${name}`, ...formatRemovedClusterInUse(run) }];

@@ -24,7 +24,7 @@ const MONTH_MS = 30 * DAY_MS;
 
 export async function applyRetention(options: RetentionOptions): Promise<void> {
   const { runsMs, exportsMs } = options.policy;
-  if (exportsMs !== null) await removeExports(options, options.nowMs - exportsMs);
+  if (exportsMs !== null) removeExports(options, options.nowMs - exportsMs);
   if (runsMs !== null) await archiveOldRecords(options, options.nowMs - runsMs);
 }
 
@@ -41,8 +41,8 @@ async function archiveOldRecords({ store, nowMs, log }: RetentionOptions, before
 
 const EXPORT = new RegExp(`^timeline-(.+?)(?:-\\d{8}-\\d{6})?\\.(?:${REPORT_FORMATS.join('|')})$`);
 
-async function removeExports({ store, log }: RetentionOptions, before: number): Promise<void> {
-  const open = await listOpenSubjects(store);
+function removeExports({ store, log }: RetentionOptions, before: number): void {
+  const open = listOpenSubjects(store);
   const directory = join(store.dataDir, 'exports');
   const expired = listFiles(directory).filter((file) => {
     const name = EXPORT.exec(file)?.[1];
@@ -54,9 +54,9 @@ async function removeExports({ store, log }: RetentionOptions, before: number): 
 }
 
 /** Returns the IDs of open incidents and runs, and the names of their clusters. */
-async function listOpenSubjects(store: RetentionOptions['store']): Promise<ReadonlySet<string>> {
-  const incidents = await store.listIncidents({ states: ['open', 'acknowledged', 'mitigated'] });
-  const runs = await store.listRuns({ states: OPEN_STATES });
+function listOpenSubjects(store: RetentionOptions['store']): ReadonlySet<string> {
+  const incidents = store.listIncidents({ states: ['open', 'acknowledged', 'mitigated'] });
+  const runs = store.listRuns({ states: OPEN_STATES });
   return new Set([...incidents, ...runs].flatMap(({ id, cluster }) => [id, cluster]));
 }
 

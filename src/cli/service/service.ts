@@ -206,7 +206,7 @@ export async function startService(options: ServiceOptions): Promise<Result<Serv
 }
 
 async function reportAlertReach(deps: AppDeps, options: ServiceOptions): Promise<void> {
-  for (const notice of await listAlertNotices(deps)) options.print(notice);
+  for (const notice of listAlertNotices(deps)) options.print(notice);
   await saveServiceOutlets(deps);
 }
 
@@ -302,8 +302,8 @@ interface Schedule {
  */
 async function runPeriodicTasks(lockstep: Lockstep, schedule: Schedule, onHeartbeat: () => void): Promise<void> {
   const { store, deps } = lockstep;
-  const logTimelineHead = async (): Promise<void> => {
-    const head = await store.timelineHead();
+  const logTimelineHead = (): void => {
+    const head = store.timelineHead();
     if (head !== null) schedule.log.info('timeline head', { sequence: head.sequence, hash: head.hash });
   };
   const approvals = (): Promise<void> => processPendingApprovals(deps).finally(onHeartbeat);
@@ -315,7 +315,11 @@ async function runPeriodicTasks(lockstep: Lockstep, schedule: Schedule, onHeartb
   ]);
 }
 
-async function repeatEvery(ms: number, work: () => Promise<void>, { timers, log, signal }: Schedule): Promise<void> {
+async function repeatEvery(
+  ms: number,
+  work: () => Promise<void> | void,
+  { timers, log, signal }: Schedule,
+): Promise<void> {
   while (!signal.aborted) {
     try {
       await work();

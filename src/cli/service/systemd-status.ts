@@ -41,7 +41,7 @@ export function createSystemdStatus(supervisor: SystemdSettings | null, log: Log
     async heartbeat(store) {
       if (notifier === null) return;
       try {
-        status = formatActiveRuns(await store.listRuns({ states: OPEN_STATES }));
+        status = formatActiveRuns(store.listRuns({ states: OPEN_STATES }));
       } catch {
         // If the runs cannot be read, keep the previous status and still ping the watchdog, because a restart would not
         // fix a full disk.

@@ -9,17 +9,17 @@ import type { Store } from '../../ports/store.ts';
 import { findRunningStatus, getFingerprint, type ReloadStatus } from './reload-status.ts';
 
 /** A running service is judged only by what it has, whatever this process can read. */
-export async function checkAlertsFromShell(
+export function checkAlertsFromShell(
   store: Pick<Store, 'getMeta'>,
   config: Config,
   running: ReloadStatus | null = findRunningStatus(config.dataDir),
-): Promise<readonly DoctorCheck[]> {
-  const service = await findServiceOutlets(store);
+): readonly DoctorCheck[] {
+  const service = findServiceOutlets(store);
   if (running !== null && service !== undefined) {
     return [
       ...checkSecrets(config, running),
       ...checkLostTokens(config, service),
-      ...(await checkAlertReach(store, config.clusters, service)),
+      ...checkAlertReach(store, config.clusters, service),
     ];
   }
   const outlets = predictOutlets(service, {

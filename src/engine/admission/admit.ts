@@ -91,16 +91,12 @@ async function checkFirstStart(context: RunContext, run: Run): Promise<Admission
   if (forbidden !== null) return forbidden;
   const held = await checkRollout(context, run);
   if (held !== null) return deny('new-plan', held.event);
-  return checkNewLease(
-    context,
-    run,
-    async () => (await checkOtherRun(context, run)) ?? checkStart(context, run, 'start'),
-  );
+  return checkNewLease(context, run, async () => checkOtherRun(context, run) ?? checkStart(context, run, 'start'));
 }
 
 /** A scheduled run gives way to a run that was requested after it and has not ended. */
-async function checkOtherRun({ deps }: RunContext, run: Run): Promise<RunEvent | null> {
-  const other = isScheduled(run) ? await deps.store.findActiveRun(run.cluster) : null;
+function checkOtherRun({ deps }: RunContext, run: Run): RunEvent | null {
+  const other = isScheduled(run) ? deps.store.findActiveRun(run.cluster) : null;
   return other === null || other.id === run.id ? null : { code: 'other-run-open', run: other.id };
 }
 

@@ -38,9 +38,9 @@ export async function checkStart(context: RunContext, run: Run, scope: 'start' |
   const { clock, store } = context.deps;
   const { startsAt, follows } = run.plan;
   const now = clock.nowMs();
-  const failure = await checkPrecedingUpgrade(context, run);
+  const failure = checkPrecedingUpgrade(context, run);
   if (failure !== null) return failure;
-  const upgrade = follows === undefined ? null : await store.findRun(follows);
+  const upgrade = follows === undefined ? null : store.findRun(follows);
   const readyAt = upgrade === null ? 0 : (upgrade.endedAt ?? now);
   if (startsAt !== undefined && now - Math.max(startsAt, readyAt) > MAX_START_DELAY_MS)
     return { code: 'start-missed', at: startsAt };
@@ -64,14 +64,14 @@ export function checkDigest({ plan, compiled, digest }: Run): RunEvent | null {
 }
 
 /** Whether the run waits for an upgrade that has yet to end. A paused upgrade needs a person, and is not waited for. */
-export async function isWaitingForUpgrade({ deps }: RunContext, { plan }: Run): Promise<boolean> {
-  const upgrade = plan.follows === undefined ? null : await deps.store.findRun(plan.follows);
+export function isWaitingForUpgrade({ deps }: RunContext, { plan }: Run): boolean {
+  const upgrade = plan.follows === undefined ? null : deps.store.findRun(plan.follows);
   return upgrade !== null && (isDeferred(upgrade) || upgrade.state === 'running');
 }
 
 /** Returns null unless the run follows an upgrade that has ended without success. */
-export async function checkPrecedingUpgrade({ deps }: RunContext, { plan }: Run): Promise<RunEvent | null> {
-  const upgrade = plan.follows === undefined ? null : await deps.store.findRun(plan.follows);
+export function checkPrecedingUpgrade({ deps }: RunContext, { plan }: Run): RunEvent | null {
+  const upgrade = plan.follows === undefined ? null : deps.store.findRun(plan.follows);
   if (upgrade === null || !isEnded(upgrade.state) || upgrade.state === 'succeeded') return null;
   return { code: 'upgrade-not-done', run: upgrade.id };
 }

@@ -24,39 +24,39 @@ import type { RunContext } from '../run-context.ts';
 const MAX_RUNS = 50;
 const MAX_REFUSALS = 50;
 
-export async function loadClusterHistory(store: Store, cluster: ClusterName): Promise<ClusterHistory> {
-  const [change] = await store.listTimeline({ cluster, kind: 'revision-changed', limit: 1 });
+export function loadClusterHistory(store: Store, cluster: ClusterName): ClusterHistory {
+  const [change] = store.listTimeline({ cluster, kind: 'revision-changed', limit: 1 });
   return {
-    runs: await store.listRuns({ cluster, limit: MAX_RUNS }),
-    incidents: await store.listIncidents({ cluster }),
+    runs: store.listRuns({ cluster, limit: MAX_RUNS }),
+    incidents: store.listIncidents({ cluster }),
     revisionChangedAt: change === undefined ? null : (change.since ?? change.happenedAt),
   };
 }
 
-export async function loadRolloutEvidence(
+export function loadRolloutEvidence(
   { store, releases }: Pick<RunnerDeps, 'store' | 'releases'>,
   { observation, diagnosis }: RunSnapshot,
-): Promise<RolloutEvidence> {
+): RolloutEvidence {
   return {
-    ...(await loadClusterHistory(store, observation.cluster)),
+    ...loadClusterHistory(store, observation.cluster),
     diagnosis: applyAcceptances(observation, diagnosis, releases),
-    idleRequests: await loadIdleRequests(store, observation.cluster),
+    idleRequests: loadIdleRequests(store, observation.cluster),
     problems: observation.known?.problems ?? [],
     formatTitle: (finding) => formatFindingTitle(finding, getPackaging(diagnosis)),
   };
 }
 
-async function loadIdleRequests(store: Store, cluster: ClusterName): Promise<readonly IdleRequest[]> {
-  const refusals = await store.listTimeline({ cluster, kind: 'plan-refused', limit: MAX_REFUSALS });
+function loadIdleRequests(store: Store, cluster: ClusterName): readonly IdleRequest[] {
+  const refusals = store.listTimeline({ cluster, kind: 'plan-refused', limit: MAX_REFUSALS });
   return refusals.flatMap(({ says: [event] = [], happenedAt }) => {
     if (event?.code !== 'plan-refused' || event.strategy === undefined) return [];
     return event.reasons.includes('nothing-to-do') ? [{ type: event.strategy, at: happenedAt }] : [];
   });
 }
 
-export async function loadRolloutChange(store: Store, plan: Plan, requestedAt: number): Promise<RolloutChange> {
+export function loadRolloutChange(store: Store, plan: Plan, requestedAt: number): RolloutChange {
   if (plan.upgrade !== undefined) return { kind: 'upgrade', upgrade: plan.upgrade };
-  const ownRuns = await store.listRuns({ cluster: plan.cluster, states: ['succeeded'], limit: MAX_RUNS });
+  const ownRuns = store.listRuns({ cluster: plan.cluster, states: ['succeeded'], limit: MAX_RUNS });
   return { kind: 'maintenance', round: getMaintenanceRound(plan, ownRuns, requestedAt) };
 }
 
@@ -80,8 +80,8 @@ export async function checkRollout(context: RunContext, run: Run): Promise<Rollo
   const held = { code: 'rollout-held', after, strategy: run.strategy } as const;
   const cluster = deps.findCluster(after);
   if (cluster === undefined) return { event: { ...held, obstacle: { of: 'unconfigured' } }, isExpected: false };
-  const evidence = await loadRolloutEvidence(deps, await reprobeCluster({ ...context, cluster }));
-  const rollout = { ...run.plan, change: await loadRolloutChange(deps.store, run.plan, run.createdAt) };
+  const evidence = loadRolloutEvidence(deps, await reprobeCluster({ ...context, cluster }));
+  const rollout = { ...run.plan, change: loadRolloutChange(deps.store, run.plan, run.createdAt) };
   const obstacle = findRolloutObstacle(rollout, evidence);
   if (obstacle === null) return null;
   return { event: { ...held, obstacle }, isExpected: isExpected(obstacle, rollout, evidence) };

@@ -55,7 +55,7 @@ async function forecastIfWaiting(context: RunContext, forecast: ReturnType<typeo
   const run = await context.journal.read();
   const remainingMs = (run.plan.startsAt ?? 0) - context.deps.clock.nowMs();
   if (run.state !== 'approved' || remainingMs < LAST_FORECAST_MS) return;
-  if ((await checkPrecedingUpgrade(context, run)) !== null) return;
+  if (checkPrecedingUpgrade(context, run) !== null) return;
   // The configuration may have been reloaded during the wait.
   const cluster = withoutMembers(context.deps.findCluster(run.cluster) ?? context.cluster, run.plan.staleEntries ?? []);
   await forecast({ ...context, cluster }, run);
@@ -67,8 +67,8 @@ async function pollTimeUntilStart(context: RunContext): Promise<number | null> {
   if (run.state !== 'approved') return null;
   const remainingMs = (run.plan.startsAt ?? 0) - context.deps.clock.nowMs();
   if (remainingMs > 0 && remainingMs <= REMINDER_LEAD_MS) await remindIfNeeded(context, run);
-  if (await isWaitingForUpgrade(context, run)) return Math.max(remainingMs, UPGRADE_POLL_MS);
-  const failure = await checkPrecedingUpgrade(context, run);
+  if (isWaitingForUpgrade(context, run)) return Math.max(remainingMs, UPGRADE_POLL_MS);
+  const failure = checkPrecedingUpgrade(context, run);
   if (failure === null) return remainingMs;
   await endAsStale(context, run, { why: [failure] });
   return null;
@@ -80,7 +80,7 @@ async function remindIfNeeded(context: RunContext, run: Run): Promise<void> {
   const { id, plan, approvals } = run;
   const at = plan.startsAt ?? 0;
   if (approvals.some((approval) => approval.at >= at - REMINDER_LEAD_MS)) return;
-  const entries = await deps.store.listTimeline({ run: id, kind: 'note' });
+  const entries = deps.store.listTimeline({ run: id, kind: 'note' });
   if (entries.some((entry) => getEntryPayloads(entry).some(({ code }) => code === 'starts-soon'))) return;
   if ((await reviewScheduled(context, run)).state !== 'approved') return;
   // People have been told that it will not start.

@@ -36,7 +36,7 @@ export function createForecaster(): (context: RunContext, run: Run) => Promise<v
   return async (context, run) => {
     const { clock } = context.deps;
     const now = clock.monotonicMs();
-    const history = await summarizeHistory(context, run);
+    const history = summarizeHistory(context, run);
     // The request has only just probed the cluster, but nobody has checked the rollout since its card was made.
     if (findFirstCluster(context, run) === undefined) checkedHistory ??= history;
     dueAt ??= now + CHECK_INTERVAL_MS;
@@ -58,16 +58,16 @@ export function createForecaster(): (context: RunContext, run: Run) => Promise<v
 }
 
 /** Returns a text that changes when something has happened on the run's cluster, or on the one that it follows. */
-async function summarizeHistory(context: RunContext, run: Run): Promise<string> {
+function summarizeHistory(context: RunContext, run: Run): string {
   const first = findFirstCluster(context, run);
   const clusters = first === undefined ? [run.cluster] : [run.cluster, first];
-  return JSON.stringify(await Promise.all(clusters.map((cluster) => summarizeCluster(context.deps.store, cluster))));
+  return JSON.stringify(clusters.map((cluster) => summarizeCluster(context.deps.store, cluster)));
 }
 
-async function summarizeCluster(store: Store, cluster: ClusterName): Promise<readonly unknown[]> {
-  const runs = await store.listRuns({ cluster, limit: NEWEST });
-  const incidents = await store.listIncidents({ cluster, limit: NEWEST });
-  const changes = await Promise.all(CHANGE_KINDS.map((kind) => store.listTimeline({ cluster, kind, limit: 1 })));
+function summarizeCluster(store: Store, cluster: ClusterName): readonly unknown[] {
+  const runs = store.listRuns({ cluster, limit: NEWEST });
+  const incidents = store.listIncidents({ cluster, limit: NEWEST });
+  const changes = CHANGE_KINDS.map((kind) => store.listTimeline({ cluster, kind, limit: 1 }));
   return [
     runs.map(({ id, state }) => [id, state]),
     incidents.map(({ id, severity, resolved }) => [id, severity, resolved === null]),
@@ -76,7 +76,7 @@ async function summarizeCluster(store: Store, cluster: ClusterName): Promise<rea
 }
 
 async function forecastStart(context: RunContext, run: Run): Promise<Forecast> {
-  if (await isWaitingForUpgrade(context, run)) return forecastAfterUpgrade(context, run);
+  if (isWaitingForUpgrade(context, run)) return forecastAfterUpgrade(context, run);
   const forbidden = await checkStart(context, run, 'all');
   // A chat platform that is down can make an approver's group look empty.
   if (forbidden !== null) return { kind: 'blocked', why: forbidden, isLasting: forbidden.code !== 'approvals-lapsed' };
@@ -84,7 +84,7 @@ async function forecastStart(context: RunContext, run: Run): Promise<Forecast> {
   if (held?.event.obstacle.of === 'run-open') return { kind: 'unknown' };
   if (held !== null && !held.isExpected) return toBlocked(held);
 
-  const active = await context.deps.store.findActiveRun(run.cluster);
+  const active = context.deps.store.findActiveRun(run.cluster);
   if (active !== null && isRunInProgress(active)) return { kind: 'unknown' };
   const difference = findDifference(context, run, await reprobeForPlan(context, run), { isLeaseLost: true });
   return difference === null ? { kind: 'possible' } : { kind: 'blocked', why: difference.what, isLasting: false };
@@ -114,7 +114,7 @@ async function reportBlocked(
   const { why } = forecast;
   const last = findStartBlock(run);
   const isNews = last === undefined || (forecast.isLasting && !last.isLasting);
-  const notifies = isNews && (forecast.isLasting || !(await hasNotifiedLately(context, run)));
+  const notifies = isNews && (forecast.isLasting || !hasNotifiedLately(context, run));
   const explanation: readonly RunEvent[] = [
     { code: 'start-blocked', at: run.plan.startsAt ?? 0, isLasting: forecast.isLasting, notifies },
     why,
@@ -126,8 +126,8 @@ async function reportBlocked(
 }
 
 /** An obstacle that comes and goes mentions the requester at most once a day. */
-async function hasNotifiedLately({ deps }: RunContext, { id }: Run): Promise<boolean> {
-  const notes = await deps.store.listTimeline({ run: id, kind: 'note', from: deps.clock.nowMs() - DAY_MS });
+function hasNotifiedLately({ deps }: RunContext, { id }: Run): boolean {
+  const notes = deps.store.listTimeline({ run: id, kind: 'note', from: deps.clock.nowMs() - DAY_MS });
   return notes.some(({ says }) => says?.[0]?.code === 'start-blocked' && says[0].notifies);
 }
 

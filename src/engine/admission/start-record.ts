@@ -27,8 +27,8 @@ export async function saveRunStart(store: Store, run: Run, start: RunStart): Pro
  * Loads the members' state as saved when the run started. Older Lockstep versions saved less or nothing. Their runs are
  * never verified, but are still shown and aborted.
  */
-export async function loadRunStart(store: Store, run: Run): Promise<RunStart> {
-  const text = await store.getMeta(META_KEYS.runStart(run.id));
+export function loadRunStart(store: Store, run: Run): RunStart {
+  const text = store.getMeta(META_KEYS.runStart(run.id));
   if (text === null)
     return { baseline: run.plan.baseline, heartbeats: {}, pids: {}, bootIds: {}, instances: [], stops: NO_STOPS };
   const start = RUN_START_SCHEMA.safeParse(parseJson(text));

@@ -51,12 +51,12 @@ export async function completeVerifiedRun(context: RunContext, { run, snapshot }
   const holdsRefreshes = remainingSettings.some(({ code }) => code === 'refreshes-held');
   const overrides = listManualOverrides(STEP_TYPES, run);
   const state = overrides.length === 0 ? 'succeeded' : 'accepted';
-  const [start, record] = [await loadRunStart(deps.store, run), await loadInstanceRecord(deps.store, run)];
+  const [start, record] = [loadRunStart(deps.store, run), loadInstanceRecord(deps.store, run)];
   const evidence = { start, baseline: start.baseline, record, observation: snapshot.observation };
   const instances = compareInstances(run, snapshot.observation, record);
   const changes = reportInstanceChanges({ ...run, plan: withoutSkippedStages(run) }, evidence);
   const remaining = reportRemainingProblem(run.plan, diagnosis);
-  const boots = [...(await reportRebootCauses(context, run)), ...reportUnusedKernels(run, snapshot.observation)];
+  const boots = [...reportRebootCauses(context, run), ...reportUnusedKernels(run, snapshot.observation)];
   const summary = [
     ...buildVerifiedSummary(context, { ...run, explanation: instances }, holdsRefreshes),
     ...instances,
@@ -71,7 +71,7 @@ export async function completeVerifiedRun(context: RunContext, { run, snapshot }
   // all members prunes them.
   if (listSkippedMembers(run.plan).length === 0 && state === 'succeeded') await pruneBackups(context);
   const leftovers = await releaseMembers(context, run);
-  const undone = run.plan.undoes === undefined ? null : await deps.store.findRun(run.plan.undoes.run);
+  const undone = run.plan.undoes === undefined ? null : deps.store.findRun(run.plan.undoes.run);
   const found = overrides.length === 0 ? remaining : [summarizeFindings(diagnosis.findings, getPackaging(diagnosis))];
   const notes = [...found, ...boots, ...instances, ...changes];
   const transition = await journal.transition({

@@ -60,7 +60,7 @@ export async function pauseRun(
   const timers = await stopTimers(context, listPreparedMembers(run));
   const [instances, advice = adviseAfterPause(run, why)] = await inspectInstances(context, run, why);
   const leftovers = [...instances, ...patches, ...timers, ...listUnrevertedChanges(run, { isEnding: false })];
-  const explanation = [...why, ...leftovers, ...(await readLeaseNotice(context)), next ?? advice];
+  const explanation = [...why, ...leftovers, ...readLeaseNotice(context), next ?? advice];
   await context.deps.failpoints.hit('before-end');
   const transition = await journal.transition({
     from: ['running'],

@@ -37,11 +37,10 @@ function isBackupStep({ call }: Run['plan']['stages'][number]['steps'][number]):
 
 export async function pruneBackups(context: RunContext): Promise<void> {
   const { deps, cluster, journal, id } = context;
-  const runs = await deps.store.listRuns({ cluster: cluster.name, limit: MAX_RUNS_SCANNED });
+  const runs = deps.store.listRuns({ cluster: cluster.name, limit: MAX_RUNS_SCANNED });
   const due: RunId[] = [];
   for (const run of listPrunableRuns(runs, id, cluster.backups, deps.clock.nowMs())) {
-    if (due.length < MAX_PRUNED_RUNS && (await deps.store.getMeta(META_KEYS.backupsPruned(run.id))) === null)
-      due.push(run.id);
+    if (due.length < MAX_PRUNED_RUNS && deps.store.getMeta(META_KEYS.backupsPruned(run.id)) === null) due.push(run.id);
   }
   if (due.length === 0) return;
   const members = cluster.members.map(({ name }) => name);

@@ -55,7 +55,7 @@ export function recordInstances(context: RunContext, call: ReadingStep): Promise
 
 export async function compareWithRecord(context: RunContext, call: ReadingStep): Promise<SendResult> {
   const { run, step, waitS } = call;
-  const stored = await context.deps.store.getMeta(META_KEYS.instanceReadings(run.id, step.member));
+  const stored = context.deps.store.getMeta(META_KEYS.instanceReadings(run.id, step.member));
   const before = STORED_READINGS.safeParse(parseJson(stored)).data;
   if (before === undefined) return toResult('done', { code: 'not-compared' });
   let intactPids: ReadonlyMap<string, number> = new Map();

@@ -78,14 +78,14 @@ async function runStep(context: RunContext, run: Run, { record, ...step }: RunSt
  */
 async function attemptStep(context: RunContext, initialRun: Run, step: Step, isForced: boolean): Promise<StepResult> {
   // Loaded first, because nothing may delay a step between its intent and its sending.
-  const approvers = await loadApprovers(context, initialRun);
+  const approvers = loadApprovers(context, initialRun);
   let run = initialRun;
   for (let tries = 0; ; tries += 1) {
     const { state, attempts } = requireStepRecord(run, step);
     if (context.draining.aborted || (tries > 0 && run.abortRequestedBy !== null)) return state;
     const used = step.effect === 'read' ? tries : attempts;
     if (used >= MAX_ATTEMPTS && !(isForced && tries === 0)) return failAfterMaxAttempts(context, run, step);
-    const check = await findOutdatedCheck(context, run, step);
+    const check = findOutdatedCheck(context, run, step);
     if (check !== null) {
       context.stepsToRepeat.add(check.key);
       if (isForced && tries === 0) context.stepsToRepeat.add(step.key);

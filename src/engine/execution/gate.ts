@@ -112,7 +112,7 @@ export async function awaitGate(context: RunContext, run: Run, step: Step): Prom
       const why = await checkPermission(context, run, { scope: 'all', at: deps.clock.nowMs() });
       if (why !== null) return { kind: 'closed', why: [why] };
     }
-    const blockers = await findBlockers(context, run, step, input);
+    const blockers = findBlockers(context, run, step, input);
     const unmet = gate?.checksInstances ? await checkStoppedMembers(context, snapshot, record) : [];
     const isOpen = blockers.length + unmet.length === 0;
     // Accepting a held update is of no use to a run whose first host has gone back.
@@ -149,12 +149,12 @@ export async function awaitGate(context: RunContext, run: Run, step: Step): Prom
 }
 
 /** Returns the procedure's reasons or those of the stop check, because both may describe the same fault. */
-async function findBlockers(
+function findBlockers(
   context: RunContext,
   run: Run,
   { stage, member, call }: Step,
   input: StrategyInput,
-): Promise<readonly Reason[]> {
+): readonly Reason[] {
   const { plan } = run;
   const procedure = readProcedure(plan);
   const added = stage.gate === undefined ? [] : checkStageGate(input, procedure, stage.gate, member);
@@ -164,7 +164,7 @@ async function findBlockers(
   const unsafe = checkStopGate(input, procedure, {
     stages: plan.stages.slice(plan.stages.findIndex(({ steps }) => steps[0]?.id === stage.steps[0]?.id)),
     hasBegun: listStageRecords(run, stage).some(mayHaveTakenEffect),
-    baseline: (await loadRunStart(context.deps.store, run)).stops,
+    baseline: loadRunStart(context.deps.store, run).stops,
   });
   return unsafe.length > 0 ? unsafe : added;
 }
@@ -182,7 +182,7 @@ async function checkStoppedMembers(
   const stops = listRunSteps(run).filter(
     ({ call, record }) => getStepTraits(call.kind).stopsDaemon && record.state === 'done',
   );
-  const start = await loadRunStart(context.deps.store, run);
+  const start = loadRunStart(context.deps.store, run);
   const evidence = { start, baseline: start.baseline, record: instances, observation };
   const waiting = memberNames(diagnosis.members.filter(({ phase }) => phase === 'waiting'));
   const deferred = listRebooted(evidence).filter((member) => waiting.includes(member));

@@ -10,7 +10,7 @@ const MAX_AGE_MS = 300_000;
  * Returns the check of an evacuation if its answer is too old, or the run has paused since. A check that an operator
  * has marked as done is not called again.
  */
-export async function findOutdatedCheck({ deps }: RunContext, run: Run, step: Step): Promise<RunStep | null> {
+export function findOutdatedCheck({ deps }: RunContext, run: Run, step: Step): RunStep | null {
   if (step.call.kind !== 'evacuate') return null;
   const check = listRunSteps(run).find(
     ({ call, member }) => member === step.member && call.kind === 'site-check' && call.name === 'before-stop',
@@ -18,7 +18,7 @@ export async function findOutdatedCheck({ deps }: RunContext, run: Run, step: St
   if (check === undefined || check.record.takenBy !== undefined) return null;
   if (deps.clock.nowMs() - (check.record.endedAt ?? 0) > MAX_AGE_MS) return check;
   // The timeline's order holds even if the clock was set back.
-  const entries = await deps.store.listTimeline({ run: run.id });
+  const entries = deps.store.listTimeline({ run: run.id });
   const sentIndex = entries.findLastIndex(({ says }) =>
     says?.some((one) => one.code === 'step-sent' && one.id === check.id),
   );

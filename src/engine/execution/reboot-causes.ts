@@ -26,13 +26,13 @@ export async function recordRebootCauses(
 }
 
 /** Reports why the hosts have rebooted, and why those that stayed up need to. */
-export async function reportRebootCauses({ deps }: RunContext, run: Run): Promise<readonly RunEvent[]> {
-  const loading = memberNames(listHostProgress(run)).map(async (member) => {
-    const stored = await deps.store.getMeta(META_KEYS.rebootCause(run.id, member));
+export function reportRebootCauses({ deps }: RunContext, run: Run): readonly RunEvent[] {
+  const loading = memberNames(listHostProgress(run)).map((member) => {
+    const stored = deps.store.getMeta(META_KEYS.rebootCause(run.id, member));
     const cause = STORED_CAUSE.safeParse(parseJson(stored)).data;
     return cause === undefined ? [] : [{ member, ...cause }];
   });
-  const causes = (await Promise.all(loading)).flat();
+  const causes = loading.flat();
   const rebooted = causes.filter(({ member }) => readHostResult(run.steps, member).reboot === 'done');
   const left = causes.filter(({ member }) => readHostResult(run.steps, member).reboot === 'not-planned');
   return [

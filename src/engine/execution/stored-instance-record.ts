@@ -29,15 +29,15 @@ const RECORD = z.object({
 });
 
 /** There is none before the run's first probe, and Lockstep 0.7.0 and earlier stored none. */
-export async function findInstanceRecord(store: Store, { id }: Run): Promise<RunInstanceRecord | undefined> {
-  return RECORD.safeParse(parseJson(await store.getMeta(META_KEYS.runInstances(id)))).data;
+export function findInstanceRecord(store: Store, { id }: Run): RunInstanceRecord | undefined {
+  return RECORD.safeParse(parseJson(store.getMeta(META_KEYS.runInstances(id)))).data;
 }
 
 /** Without a stored record, the instances are as they were when the run started. */
-export async function loadInstanceRecord(store: Store, run: Run): Promise<RunInstanceRecord> {
-  const stored = await findInstanceRecord(store, run);
+export function loadInstanceRecord(store: Store, run: Run): RunInstanceRecord {
+  const stored = findInstanceRecord(store, run);
   if (stored !== undefined) return stored;
-  const { bootIds, instances } = await loadRunStart(store, run);
+  const { bootIds, instances } = loadRunStart(store, run);
   return { probedAt: run.startedAt ?? run.createdAt, bootIds, running: instances, changes: [] };
 }
 
@@ -47,9 +47,9 @@ export async function updateInstanceRecord(
   run: Run,
   observation: ClusterObservation,
 ): Promise<RunInstanceRecord> {
-  const before = await loadInstanceRecord(store, run);
+  const before = loadInstanceRecord(store, run);
   if (run.startedAt === null) return before;
-  const record = advanceInstanceRecord(before, run, (await loadRunStart(store, run)).pids, observation);
+  const record = advanceInstanceRecord(before, run, loadRunStart(store, run).pids, observation);
   // Only a run that moves instances needs the time of a probe that has found no change.
   if (movesInstances(run.plan) || record.changes.length > before.changes.length)
     await store.setMeta(META_KEYS.runInstances(run.id), JSON.stringify(record));

@@ -36,7 +36,7 @@ const READY_TIMEOUT_MS = 60_000;
 export async function verifyRun(context: RunContext, run: Run): Promise<RunOutcome> {
   const { deps, draining } = context;
   await deps.failpoints.hit('before-verify');
-  const start = await loadRunStart(deps.store, run);
+  const start = loadRunStart(deps.store, run);
   const plan = { ...withoutSkippedStages(run), baseline: start.baseline };
   const times = { begun: deps.clock.monotonicMs(), allReady: Infinity };
   let history = createVerifyHistory(start);

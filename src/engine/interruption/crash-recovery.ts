@@ -86,17 +86,17 @@ async function findAutoResumeBlocker(context: RunContext, run: Run): Promise<Run
   const { codeVersion, clock } = context.deps;
   if (run.codeVersion !== codeVersion)
     return { code: 'other-version', did: 'begun', by: run.codeVersion, now: codeVersion };
-  const times = await countResumes(context, run);
+  const times = countResumes(context, run);
   if (times >= MAX_AUTO_RESUMES) return { code: 'often-stopped', times };
   const blocker = await checkPermission(context, run, { scope: 'all', at: clock.nowMs() });
   return blocker?.code === 'outside-window' ? blocker : null;
 }
 
 /** An operation may take hours, so only the resumes since it last completed a step count against it. */
-async function countResumes({ deps }: RunContext, run: Run): Promise<number> {
+function countResumes({ deps }: RunContext, run: Run): number {
   if (run.plan.operation === undefined || run.resumes < MAX_AUTO_RESUMES) return run.resumes;
   const progressAt = Math.max(0, ...run.steps.map(({ state, endedAt }) => (state === 'done' ? (endedAt ?? 0) : 0)));
-  const entries = await deps.store.listTimeline({ run: run.id, kind: 'run-resumed' });
+  const entries = deps.store.listTimeline({ run: run.id, kind: 'run-resumed' });
   return entries.filter(
     (entry) => entry.recordedAt >= progressAt && getEntryPayloads(entry).some(({ code }) => code === 'taken-up'),
   ).length;

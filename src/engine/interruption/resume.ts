@@ -141,7 +141,7 @@ async function acceptFinalState(context: RunContext, run: Run, { by }: ResumeReq
     { code: 'end-accepted', by },
     summarizeFindings(diagnosis.findings, getPackaging(diagnosis)),
     ...listHostReports(run),
-    ...(await reportRebootCauses(context, run)),
+    ...reportRebootCauses(context, run),
     ...reportUnusedKernels(run, observation),
     ...compareInstances(run, observation, await updateInstanceRecord(context.deps.store, run, observation)),
     ...listManualOverrides(STEP_TYPES, run),

@@ -45,7 +45,7 @@ interface LeaseClaim extends LeaseRenewal {
    * Returns the ID of `run` if that run belongs to this installation and is known to have ended, in which case its
    * leftover lock can be replaced. Otherwise returns null.
    */
-  readonly findEndedRun: (run: string) => Promise<RunId | null>;
+  readonly findEndedRun: (run: string) => RunId | null;
   /** Runs of other installations whose locks an operator decided to preempt. */
   readonly preempts?: readonly PreemptedRun[];
   /**
@@ -179,7 +179,7 @@ export function createLeaseClient(deps: LeaseClientDeps): LeaseClient {
     if (reply.status === 'refused' && values['reason'] === 'marker-gone') return { kind: 'gone', member: name };
     if (reply.status === 'foreign' && values['reason'] === 'held') {
       const isOurs = values['installation'] === installation;
-      const ended = isOurs && replaces === null ? await claim.findEndedRun(values['run'] ?? '') : null;
+      const ended = isOurs && replaces === null ? claim.findEndedRun(values['run'] ?? '') : null;
       return { kind: 'other', member: name, reason: toLockOwnerEvent(name, values, until), ended };
     }
     if (reply.status === 'foreign')
@@ -229,7 +229,7 @@ export function createLeaseClient(deps: LeaseClientDeps): LeaseClient {
       return combineLockResults(lockResults);
     },
     async renew(renewal) {
-      const claim = { ...renewal, findEndedRun: () => Promise.resolve(null) };
+      const claim = { ...renewal, findEndedRun: () => null };
       const members = selectMembers(claim.cluster, claim.members);
       const lockResults = await Promise.all(
         members.map((one) => lockMember(claim, one, { replaces: null, renewOnly: true })),

@@ -88,7 +88,7 @@ async function leaveOutUnwritable(
   const steps = run.plan.stages.flatMap((stage) => stage.steps);
   if (!mayLeaveUnlocked(unlocked, listLockedMembers(context, run).length, steps))
     return { kind: 'refused', reasons: unwritable };
-  const stored = await loadUnlockedMembers(context, run);
+  const stored = loadUnlockedMembers(context, run);
   if (stored.join() === unlocked.join()) return held;
   await deps.store.setMeta(META_KEYS.unlockedMembers(run.id), unlocked.join());
   const added = unwritable.filter(({ member }) => !stored.includes(member));
@@ -96,8 +96,8 @@ async function leaveOutUnwritable(
   return held;
 }
 
-async function loadUnlockedMembers({ deps, cluster }: RunContext, run: Run): Promise<readonly MemberName[]> {
-  const stored = (await deps.store.getMeta(META_KEYS.unlockedMembers(run.id)))?.split(',') ?? [];
+function loadUnlockedMembers({ deps, cluster }: RunContext, run: Run): readonly MemberName[] {
+  const stored = deps.store.getMeta(META_KEYS.unlockedMembers(run.id))?.split(',') ?? [];
   return stored.flatMap((name) => cluster.members.find((member) => member.name === name)?.name ?? []);
 }
 
@@ -123,10 +123,10 @@ export async function confirmLease(
   needMs: number = ADMISSION_LEASE_MS,
 ): Promise<LeaseHeld | LeaseRefused | LeaseLost> {
   const { store, clock, leaseClient } = context.deps;
-  const recorded = Number(await store.getMeta(META_KEYS.leaseExpiry(run.id)));
+  const recorded = Number(store.getMeta(META_KEYS.leaseExpiry(run.id)));
   if (!Number.isFinite(recorded) || recorded <= 0) return markLeaseLost(context, run, [{ code: 'lease-lost' }]);
   if (recorded <= clock.nowMs()) return markLeaseLost(context, run, [{ code: 'lease-expired', until: recorded }]);
-  const [renewal, unlocked] = [buildRenewal(context, run, needMs), await loadUnlockedMembers(context, run)];
+  const [renewal, unlocked] = [buildRenewal(context, run, needMs), loadUnlockedMembers(context, run)];
   const renewed = await leaseClient.renew({
     ...renewal,
     members: renewal.members.filter((name) => !unlocked.includes(name)),
@@ -196,8 +196,8 @@ export async function releaseUnlessRunning(context: RunContext, run: Run): Promi
 }
 
 /** Returns the note on a paused run's card that says until when other installations are locked out. */
-export async function readLeaseNotice({ deps, id }: RunContext): Promise<readonly RunEvent[]> {
-  const until = Number(await deps.store.getMeta(META_KEYS.leaseExpiry(id)));
+export function readLeaseNotice({ deps, id }: RunContext): readonly RunEvent[] {
+  const until = Number(deps.store.getMeta(META_KEYS.leaseExpiry(id)));
   return until > deps.clock.nowMs() ? [{ code: 'others-kept-out', until }] : [];
 }
 
@@ -216,8 +216,8 @@ function listLockedMembers({ cluster }: RunContext, run: Run): readonly MemberNa
   return cluster.members.map(({ name }) => name).filter((name) => !skipped.includes(name));
 }
 
-async function findEndedRunId({ deps }: RunContext, text: string): Promise<RunId | null> {
+function findEndedRunId({ deps }: RunContext, text: string): RunId | null {
   const id = requireRunId(text);
-  const stored = await deps.store.findRun(id);
+  const stored = deps.store.findRun(id);
   return stored !== null && isEnded(stored.state) ? id : null;
 }

@@ -49,7 +49,7 @@ async function startConsoleServer(
       return { kind: 'handled', runs: [], background: false };
     },
     settled: () => Promise.resolve(null),
-    findRun: () => Promise.resolve(null),
+    findRun: () => null,
     outboxIdle: () => Promise.resolve(),
     memberNames: () => ({ prod: ['m1'] }),
     isSimulated: () => false,

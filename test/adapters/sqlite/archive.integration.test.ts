@@ -75,16 +75,16 @@ describe('an old recovery', () => {
 
   test('is archived with its run and incident, and the hash chain verifies across the archive and the database', async () => {
     const store = open();
-    const entries = await store.listTimeline({});
-    const [run] = await store.listRuns({});
-    const [incident] = await store.listIncidents({});
+    const entries = store.listTimeline({});
+    const [run] = store.listRuns({});
+    const [incident] = store.listIncidents({});
     const counts = store.countRuns();
     await store.changeIncident({
       incident: incident!.id,
       change: { kind: 'resolve', summary: null },
       attribution: { at: T0, by: 'a' },
     });
-    const [resolved] = await store.listIncidents({});
+    const [resolved] = store.listIncidents({});
     const farFuture = Date.parse('2100-01-01');
     const outcome = await store.archive({ before: farFuture, due: farFuture, now: farFuture });
     const last = entries.length + 1;
@@ -95,10 +95,10 @@ describe('an old recovery', () => {
     expect(archived.entries.slice(0, -1)).toEqual(entries);
     expect(archived).toMatchObject({ runs: [run], incidents: [resolved] });
     // The only remaining entry names the archive file.
-    const [note, ...others] = await store.listTimeline({});
+    const [note, ...others] = store.listTimeline({});
     expect([note?.sequence, others]).toEqual([last + 1, []]);
     expect(note?.text).toContain(name);
-    expect([await store.listRuns({}), await store.listIncidents({}), await store.pendingCards()]).toEqual([[], [], 0]);
+    expect([store.listRuns({}), store.listIncidents({}), store.pendingCards()]).toEqual([[], [], 0]);
     expect(store.countRuns()).toEqual(counts);
     await store.close();
     const db = openDatabase(file('lockstep.db'));
@@ -125,12 +125,12 @@ test('archives neither an active run nor any entry recorded after it began', asy
   await store.appendTimeline([anEntry('four')], T0);
   expect(await archive(store, T0)).toMatchObject({ kind: 'archived', archived: { first: 1, last: 2 } });
   expect(await archive(store, T0)).toEqual({ kind: 'nothing' });
-  expect(await store.findRun(RUN_A)).toEqual(aRun());
+  expect(store.findRun(RUN_A)).toEqual(aRun());
   await endRun(store, RUN_A, T0 + DAY);
   expect(await archive(store, T0 + DAY - 1)).toEqual({ kind: 'nothing' });
   // The end of the run was recorded a day after its other entries.
   expect(await archive(store, T0 + 2 * DAY)).toMatchObject({ kind: 'archived', archived: { first: 3, last: 6 } });
-  expect(await store.findRun(RUN_A)).toBeNull();
+  expect(store.findRun(RUN_A)).toBeNull();
   expect(store.auditVerify()).toMatchObject({ ok: true });
   expect(await verifyAllArchives()).toMatchObject({ kind: 'whole', files: 2 });
 });
@@ -153,8 +153,8 @@ test('never splits a run or an incident between the archive and the database, an
       for (const [index, { step: eventKind, cluster: clusterName }] of days.entries()) {
         const cluster = requireClusterName(clusterName);
         const at = T0 + index * DAY;
-        const active = await store.findActiveRun(cluster);
-        const incident = await store.findOpenIncident(cluster);
+        const active = store.findActiveRun(cluster);
+        const incident = store.findOpenIncident(cluster);
         if (eventKind === 'draft' && active === null) {
           const id = requireRunId(`r${String(index).padStart(6, '0')}`);
           await store.draftRun(
@@ -184,17 +184,17 @@ test('never splits a run or an incident between the archive and the database, an
         }
       }
       const before = {
-        entries: await store.listTimeline({}),
-        runs: await store.listRuns({}),
-        incidents: await store.listIncidents({}),
+        entries: store.listTimeline({}),
+        runs: store.listRuns({}),
+        incidents: store.listIncidents({}),
       };
       const outcome = await archive(store, T0 + cutoff * DAY);
       expect(store.auditVerify()).toMatchObject({ ok: true });
       expect(store.checkHead()).toEqual({ ok: true });
       const remaining = {
-        entries: await store.listTimeline({}),
-        runs: await store.listRuns({}),
-        incidents: await store.listIncidents({}),
+        entries: store.listTimeline({}),
+        runs: store.listRuns({}),
+        incidents: store.listIncidents({}),
       };
       if (outcome.kind !== 'archived') {
         expect(remaining).toEqual(before);
@@ -238,7 +238,7 @@ describe('tampering with the timeline', () => {
     tamper(`UPDATE timeline SET text = 'changed' WHERE sequence = 2`);
     const store = open();
     expect(await archive(store, LATE)).toEqual({ kind: 'broken', sequence: 2 });
-    expect([archives(), await store.countTimeline({})]).toEqual([[], 3]);
+    expect([archives(), store.countTimeline({})]).toEqual([[], 3]);
   });
 
   test('detects a modified, truncated or missing archive file', async () => {

@@ -59,9 +59,9 @@ const runAudit = () =>
 describe('the hash chain', () => {
   test('verifies after normal use and accepts any of its own hashes as the expected hash', async () => {
     await withStore(async (store) => {
-      const entries = await store.listTimeline({});
+      const entries = store.listTimeline({});
       for (const { hash } of entries) {
-        expect(store.auditVerify({ expect: hash })).toEqual({ ok: true, head: await store.timelineHead() });
+        expect(store.auditVerify({ expect: hash })).toEqual({ ok: true, head: store.timelineHead() });
       }
       expect(store.auditVerify({ expect: 'f'.repeat(64) })).toEqual({ ok: false, sequence: 0, reason: 'head' });
     });
@@ -102,7 +102,7 @@ describe('the hash chain', () => {
     const store = open();
     const entries = Array.from({ length: 2_000 }, () => anEntry('more'));
     await store.appendTimeline(entries, T0);
-    const head = await store.timelineHead();
+    const head = store.timelineHead();
     const verdict = store.auditVerifyInBackground();
     expect(store.auditVerifyInBackground()).toBe(verdict);
     await store.appendTimeline([anEntry('late')], T0);
@@ -138,7 +138,7 @@ describe('the head file', () => {
     await withStore(async (store) => {
       for (const text of ['a', 'b']) {
         await store.appendTimeline([anEntry(text)], T0);
-        expect(JSON.parse(readFileSync(file('timeline-head.json'), 'utf8'))).toEqual(await store.timelineHead());
+        expect(JSON.parse(readFileSync(file('timeline-head.json'), 'utf8'))).toEqual(store.timelineHead());
       }
     });
   });

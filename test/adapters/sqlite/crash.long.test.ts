@@ -45,7 +45,7 @@ describe('a killed process', { timeout: 90_000 }, () => {
       await process.kill();
       const reported = last(process.events.filter((event) => event.kind === 'committed')).sequence ?? 0;
       const store = reopen();
-      const head = await store.timelineHead();
+      const head = store.timelineHead();
       expect(head?.sequence).toBeGreaterThanOrEqual(reported);
       // At most one entry can have been committed but not yet reported.
       expect(head?.sequence).toBeLessThanOrEqual(reported + 1);
@@ -62,8 +62,8 @@ describe('a killed process', { timeout: 90_000 }, () => {
       await process.kill();
       const reported = process.events.filter((event) => event.kind === 'stage');
       const store = reopen();
-      for (const run of await store.listRuns({})) await expectConsistentRun(store, run, reported);
-      expect((await store.findRun(requireRunId(last(reported).run ?? '')))?.id).toBe(last(reported).run);
+      for (const run of store.listRuns({})) await expectConsistentRun(store, run, reported);
+      expect(store.findRun(requireRunId(last(reported).run ?? ''))?.id).toBe(last(reported).run);
       expect(store.auditVerify().ok).toBe(true);
       expect(store.checkHead()).toEqual({ ok: true });
       await store.close();
@@ -77,9 +77,9 @@ describe('a killed process', { timeout: 90_000 }, () => {
     const process = start('tear');
     expect(await process.ended()).toEqual({ code: null, signal: 'SIGKILL' });
     const store = reopen();
-    expect(await store.findRun(RUN_A)).toBeNull();
-    expect(await store.timelineHead()).toBeNull();
-    expect(await store.pendingCards()).toBe(0);
+    expect(store.findRun(RUN_A)).toBeNull();
+    expect(store.timelineHead()).toBeNull();
+    expect(store.pendingCards()).toBe(0);
     await store.close();
   });
 });
@@ -92,10 +92,10 @@ async function expectConsistentRun(store: SqliteStore, run: Run, reported: reado
   const stage = countCommittedChanges(run);
   const reportedStages = reported.filter((event) => event.run === run.id).length;
   expect([reportedStages, reportedStages + 1]).toContain(stage);
-  expect(await store.listTimeline({ run: run.id })).toHaveLength(2 * stage);
-  expect((await store.findAction(`token-of-${run.id}`))?.consumedAt === null).toBe(stage < 2);
+  expect(store.listTimeline({ run: run.id })).toHaveLength(2 * stage);
+  expect(store.findAction(`token-of-${run.id}`)?.consumedAt === null).toBe(stage < 2);
   expect(run.approvals).toHaveLength(stage < 2 ? 0 : 1);
-  expect((await store.findCard(`card-of-${run.id}`))?.revision).toBe(stage);
+  expect(store.findCard(`card-of-${run.id}`)?.revision).toBe(stage);
 }
 
 function countCommittedChanges(run: Run): number {

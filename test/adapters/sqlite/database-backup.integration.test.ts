@@ -64,7 +64,7 @@ test('backs up an open database as it was at the time of the backup', async () =
 
   expect(await restore('copy', 'data')).toMatchObject({ ok: true });
   const restored = open('data');
-  expect((await restored.listTimeline({})).map(({ text }) => text)).toEqual(['one', 'two']);
+  expect(restored.listTimeline({}).map(({ text }) => text)).toEqual(['one', 'two']);
   expect(restored.checkHead()).toEqual({ ok: true });
   await restored.close();
 });
@@ -83,7 +83,7 @@ test('moves the write-ahead log of a killed process aside with its database inst
   const aside = replaced.ok ? replaced.value.aside : null;
   expect(readdirSync(aside ?? '')).toEqual(expect.arrayContaining(['lockstep.db', 'lockstep.db-wal']));
   const restored = open('data');
-  expect((await restored.listTimeline({})).map(({ text }) => text)).toEqual(['good']);
+  expect(restored.listTimeline({}).map(({ text }) => text)).toEqual(['good']);
   expect(restored.auditVerify().ok).toBe(true);
   await restored.close();
 });
@@ -112,7 +112,7 @@ test('continues no run after a restore: a run that has sent a change is paused f
     d: 'stale',
   });
   const restored = open('data');
-  const paused = await restored.findRun('raaaaaa');
+  const paused = restored.findRun('raaaaaa');
   expect(formatExplanation(paused)).toMatch(/restored from a backup.*\/lxd runs raaaaaa/);
   expect(restored.checkHead()).toEqual({ ok: true });
   await restored.close();
@@ -127,7 +127,7 @@ test('includes the write-ahead log of the source in a restore, even when restori
   for (const target of ['other', 'killed']) {
     expect(await restore('killed/lockstep.db', target)).toMatchObject({ ok: true });
     const restored = open(target);
-    expect([(await restored.listTimeline({})).length, restored.checkHead()]).toEqual([2, { ok: true }]);
+    expect([restored.listTimeline({}).length, restored.checkHead()]).toEqual([2, { ok: true }]);
     await restored.close();
   }
 });
@@ -198,7 +198,7 @@ test('changes nothing when the backup file already exists, the directory is in u
   changed.close();
   expect(await restore('copy', 'data')).toMatchObject({ ok: false, error: { code: 'data-corrupt' } });
   const untouched = open('data');
-  expect(await untouched.listTimeline({})).toHaveLength(2);
+  expect(untouched.listTimeline({})).toHaveLength(2);
   await untouched.close();
 });
 

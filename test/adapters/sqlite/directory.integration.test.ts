@@ -64,7 +64,7 @@ describe('the data directory lock', { timeout: 90_000 }, () => {
     for (let turn = 1; turn <= 3; turn += 1) {
       expect(await start('touch').ended()).toEqual({ code: 0, signal: null });
       const store = requireOpen();
-      expect((await store.timelineHead())?.sequence).toBe(turn);
+      expect(store.timelineHead()?.sequence).toBe(turn);
       await store.close();
     }
   });
@@ -74,7 +74,7 @@ describe('the data directory lock', { timeout: 90_000 }, () => {
     const exits = await Promise.all(all.map((process) => process.ended()));
     expect(exits.map((end) => end.code)).toEqual([0, 0, 0, 0]);
     const store = requireOpen();
-    expect((await store.timelineHead())?.sequence).toBe(4);
+    expect(store.timelineHead()?.sequence).toBe(4);
     expect(store.auditVerify().ok).toBe(true);
     await store.close();
   });

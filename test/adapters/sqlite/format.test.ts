@@ -59,7 +59,7 @@ async function fill(store: SqliteStore): Promise<void> {
 describe('the database format', () => {
   test('creates a database with STRICT tables, WAL mode and a recorded version', async () => {
     const store = requireOpen({ codeVersion: '1.2.3' });
-    expect(await store.getMeta('lockstep-version')).toBe('1.2.3');
+    expect(store.getMeta('lockstep-version')).toBe('1.2.3');
     await store.close();
     withRawDatabase((db) => {
       expect(db.pragma('user_version', { simple: true })).toBe(14);
@@ -77,7 +77,7 @@ describe('the database format', () => {
     await first.draftRun(aDraft());
     await first.close();
     const second = requireOpen();
-    expect(await second.findRun(RUN_A)).toEqual(aRun());
+    expect(second.findRun(RUN_A)).toEqual(aRun());
   });
 
   test('refuses a database from a newer Lockstep, names both formats and leaves the file unchanged', async () => {
@@ -136,14 +136,14 @@ describe('a full disk', () => {
     await before.close();
     const pages = statSync(database).size / 4096;
     const store = requireOpen({ maxPageCount: pages + 1 });
-    const head = await store.timelineHead();
+    const head = store.timelineHead();
     const huge = aDraft(aRun({ id: RUN_B, cluster: OTHER }), { entries: [anEntry('x'.repeat(100_000))] });
     const failure = await store.draftRun(huge).catch((error: unknown) => error);
     expect(failure).toBeInstanceOf(StoreError);
     expect(failure).toMatchObject({ problem: { code: 'data-full' } });
-    expect(await store.findRun(RUN_B)).toBeNull();
-    expect(await store.timelineHead()).toEqual(head);
-    expect(await store.findRun(RUN_A)).toEqual(aRun());
+    expect(store.findRun(RUN_B)).toBeNull();
+    expect(store.timelineHead()).toEqual(head);
+    expect(store.findRun(RUN_A)).toEqual(aRun());
     await store.close();
     const withSpace = requireOpen();
     expect((await withSpace.draftRun(huge)).ok).toBe(true);
@@ -168,7 +168,7 @@ describe('a closed store', () => {
       copyFileSync(database, join(copy.path, 'lockstep.db'));
       const opened = openStore({ dataDir: copy.path, command: 'test', clock: { nowMs: () => T0 } });
       if (!opened.ok) throw new Error(opened.error.text);
-      expect(await opened.value.findRun(RUN_A)).toEqual(aRun());
+      expect(opened.value.findRun(RUN_A)).toEqual(aRun());
       await opened.value.close();
     } finally {
       copy.remove();

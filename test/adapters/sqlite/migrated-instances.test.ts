@@ -22,7 +22,7 @@ test('a run keeps its downtimes, and which instances it expects to run', async (
     'run-start:r1': { instances: ['web', 'vm', 'db', 'ci', 'dead'].map(toProcess) },
     'run-interruptions:r1': { probedAt: 90, running, instances: INSTANCES, stoppedByUsers: ['ci'] },
   });
-  const record = await findInstanceRecord(store, { id: 'r1' });
+  const record = findInstanceRecord(store, { id: 'r1' });
   expect(record).toMatchObject({ probedAt: 90, running });
   expect(listRunDowntimes(record)).toMatchObject(INSTANCES);
   const histories = groupHistories(record);
@@ -32,7 +32,7 @@ test('a run keeps its downtimes, and which instances it expects to run', async (
     false,
   ]);
   expect(histories.has('dead')).toBe(true);
-  expect(await store.getMeta('run-interruptions:r1')).toBeNull();
+  expect(store.getMeta('run-interruptions:r1')).toBeNull();
 });
 
 test('a damaged value is left as it is', () => {

@@ -42,7 +42,7 @@ test('a database of 0.7.0 loses the keys and flags that it still has from 0.4.0,
 
 test('a probe of 0.5.0 is taken to have started when it ended', async () => {
   const stored = readStored('0.5.0');
-  const { members } = await loadRecord(openMigratedMeta(stored), PROD);
+  const { members } = loadRecord(openMigratedMeta(stored), PROD);
   expect(members?.startedAt).toBe(stored['problems:prod'].members.at);
 });
 
@@ -51,7 +51,7 @@ test('a record loses only its operations without an ID', async () => {
   const { record } = stored['problems:prod'];
   const known = { member: 'm1', id: 'a', since: 1 };
   record.operations = [known, { member: 'm2', id: null, since: 1, isOverdue: true }];
-  const loaded = await loadRecord(openMigratedMeta(stored), PROD);
+  const loaded = loadRecord(openMigratedMeta(stored), PROD);
   expect(loaded.record.operations).toEqual([known]);
   expect(loaded.record.problems).toHaveLength(record.problems.length);
 });
@@ -79,7 +79,7 @@ test('the key of a finding of 0.1.0 gives a problem for each member that was pro
     'members:prod': { at: 1, states: { m1: 'stopped', m2: 'serving', m3: 'stopped' } },
     'findings:prod': { 'stale-counter@m1,m3,m9': 'Version skew', 'of-yesterday@m1': 'Unknown' },
   });
-  expect((await loadRecord(store, PROD)).record.problems).toMatchObject([
+  expect(loadRecord(store, PROD).record.problems).toMatchObject([
     { kind: 'stale-counter', member: 'm1', title: 'Version skew' },
     { kind: 'stale-counter', member: 'm3', title: 'Version skew' },
   ]);
@@ -91,7 +91,7 @@ test.for([
   [{ by: null }, null],
 ] as const)('a mute keeps its author: %j', async ([authors, by]) => {
   const store = openMigratedMeta({ 'watch-setting:prod': { on: true, mutedUntil: 9, ...authors } });
-  expect(findMute(await findWatchSetting(store, PROD), 0)).toMatchObject({ until: 9, by });
+  expect(findMute(findWatchSetting(store, PROD), 0)).toMatchObject({ until: 9, by });
 });
 
 test('a value that is not JSON stays as it is, so that a restore can refuse it', () => {

@@ -120,15 +120,15 @@ describe.each(readdirSync(FIXTURES).map((name) => Number(name.replace('format-',
   test('exempts the incidents that were resolved before format 13 from the reminder of their report', async () => {
     unpack(format);
     const store = open();
-    const resolved = (await store.listIncidents({})).flatMap((incident) => incident.resolved?.at ?? []);
+    const resolved = store.listIncidents({}).flatMap((incident) => incident.resolved?.at ?? []);
     const exempt = format < 13 ? resolved : [];
-    expect(Number(await store.getMeta(META_KEYS.reportRemindersAfter))).toBe(Math.max(0, ...exempt));
+    expect(Number(store.getMeta(META_KEYS.reportRemindersAfter))).toBe(Math.max(0, ...exempt));
     await store.close();
   });
 
   test('preserves the problems and the downtime, whether it is read, restored or opened', async () => {
     unpack(format);
-    const read = async (store) => (await loadRecord(store, 'rehearsal' as never)).record;
+    const read = async (store) => loadRecord(store, 'rehearsal' as never).record;
     const reader = openReadOnlyStore(folder.path, { nowMs: () => T0 });
     if (!reader.ok) throw new Error(reader.error.text);
     const record = await read(reader.value);
@@ -154,7 +154,7 @@ describe.each(readdirSync(FIXTURES).map((name) => Number(name.replace('format-',
       says == null ? step : { ...step, note: formatStepNote(JSON.parse(says), SNAP_LXD) },
     );
     const store = open();
-    const runs = await store.listRuns({});
+    const runs = store.listRuns({});
     const notes = runs.flatMap((run) => run.steps.map(({ id, member, note }) => ({ run: run.id, id, member, note })));
     const formatted = notes.map(({ note, ...step }) => ({
       ...step,
@@ -178,7 +178,7 @@ describe.each(readdirSync(FIXTURES).map((name) => Number(name.replace('format-',
       stages: readonly { title: string }[];
     };
     const store = open();
-    const [run] = await store.listRuns({ limit: 1 });
+    const [run] = store.listRuns({ limit: 1 });
     const { plan, compiled } = run!;
     expect(computePlanDigest(plan, compiled)).toBe(run!.digest);
     const formatted = formatPlan(plan);
@@ -195,11 +195,11 @@ describe.each(readdirSync(FIXTURES).map((name) => Number(name.replace('format-',
     const { sequence, hash } = unpack(format);
     const store = open();
     expect(store.checkHead()).toEqual({ ok: true });
-    const [run] = await store.listRuns({ limit: 5 });
+    const [run] = store.listRuns({ limit: 5 });
     expect(run).toMatchObject({ state: 'succeeded', requestedBy: 'console:alice' });
     await store.appendTimeline([anEntry('of now', { since: T0 - 1 })], T0);
     expect(store.auditVerify({ expect: hash })).toMatchObject({ ok: true, head: { sequence: sequence + 1 } });
-    const root = (await store.listCards({ kind: 'run', run: run!.id }))[0]!;
+    const root = store.listCards({ kind: 'run', run: run!.id })[0]!;
     const subject = { kind: 'timeline-entry', sequence: sequence + 1 } as const;
     await store.addCard({ id: 'new', subject, address: ADDRESS, parent: root.id });
     await expect(store.addCard({ id: 'lost', subject, address: ADDRESS, parent: 'nobody' })).rejects.toThrow();
@@ -238,7 +238,7 @@ test('retries cards that format 3 had abandoned if they are still relevant', asy
   db.close();
   const opened = openStore({ dataDir: folder.path, command: 'test', clock: { nowMs: () => T0 }, lockWaitMs: 0 });
   if (!opened.ok) throw new Error(opened.error.text);
-  const due = await opened.value.dueCards(T0);
+  const due = opened.value.dueCards(T0);
   expect(due.map(({ id, attempts }) => [id, attempts])).toEqual([
     ['never posted', 0],
     ['stale words', 0],
@@ -253,7 +253,7 @@ test('preserves the reason and the next step of a run that an older format left 
   db.prepare(`UPDATE run SET state = 'paused', explanation = ? WHERE state = 'succeeded'`).run(explanationText);
   db.close();
   const store = open();
-  const [paused, rejected] = await store.listRuns({});
+  const [paused, rejected] = store.listRuns({});
   expect([paused!.state, formatRunExplanation(paused!, SNAP_LXD)]).toEqual(['paused', explanationText]);
   expect(paused!.explanation?.at(-1)).toEqual({ code: 'way-text', text: '/lxd abort r1' });
   expect(rejected).toMatchObject({
@@ -273,7 +273,7 @@ test('preserves who manually marked a step as done in format 4', async () => {
   );
   db.close();
   const store = open();
-  const steps = (await store.findRun(run as never))!.steps;
+  const steps = store.findRun(run as never)!.steps;
   for (const step of steps) expect(step.takenBy).toBe(step.id === id ? 'console:bob (OS user root)' : undefined);
   expect(steps.some((step) => step.id !== id)).toBe(true);
   await store.close();
@@ -295,7 +295,7 @@ test.for([
     db.prepare(`UPDATE run SET explanation = ? WHERE state = 'rejected'`).run(reason);
     db.close();
     const store = open();
-    const [succeeded, rejected] = await store.listRuns({});
+    const [succeeded, rejected] = store.listRuns({});
     expect(succeeded!.steps[0]!.note).toEqual(expected);
     expect(rejected!.explanation).toEqual([{ code: 'reason', text: reason }]);
     await store.close();

@@ -37,10 +37,10 @@ test('readers see what a running writer commits, and cannot write', async () => 
   const readers = [openReader(), openReader()];
   await writer.appendTimeline([anEntry('after the readers opened')], T0);
   for (const reader of readers) {
-    expect(await reader.listTimeline({})).toMatchObject([{ text: 'after the readers opened' }]);
+    expect(reader.listTimeline({})).toMatchObject([{ text: 'after the readers opened' }]);
     await expect(reader.setMeta('key', 'value')).rejects.toThrow();
   }
-  expect(await writer.getMeta('key')).toBeNull();
+  expect(writer.getMeta('key')).toBeNull();
 });
 
 test('reading a closed database creates and changes no file, and does not keep a writer out', async () => {
@@ -49,38 +49,38 @@ test('reading a closed database creates and changes no file, and does not keep a
   await writer.close();
   const before = hashDirectory(folder.path);
   const reader = openReader();
-  expect(await reader.getMeta('key')).toBe('value');
+  expect(reader.getMeta('key')).toBe('value');
   await expect(reader.setMeta('key', 'other')).rejects.toThrow();
   expect(hashDirectory(folder.path)).toEqual(before);
-  expect(await openWriter().getMeta('key')).toBe('value');
+  expect(openWriter().getMeta('key')).toBe('value');
 });
 
 test.each(readdirSync(FIXTURES))('a database of %s is read without being migrated', async (format) => {
   writeFileSync(join(folder.path, 'lockstep.db'), gunzipSync(readFileSync(join(FIXTURES, format, 'lockstep.db.gz'))));
   const before = hashDirectory(folder.path);
   const reader = openReader();
-  const read = [await reader.listRuns({}), await reader.listTimeline({})];
+  const read = [reader.listRuns({}), reader.listTimeline({})];
   expect(hashDirectory(folder.path)).toEqual(before);
   const migrated = openWriter();
   expect(read[0]).not.toEqual([]);
-  expect(read).toEqual([await migrated.listRuns({}), await migrated.listTimeline({})]);
+  expect(read).toEqual([migrated.listRuns({}), migrated.listTimeline({})]);
 });
 
 test('an overdue approval request is shown as expired, but its expiry is not recorded', async () => {
   const writer = openWriter();
   await writer.draftRun(aDraft(aRun({ state: 'awaiting-approval' })));
   const { expiresAt } = aRun();
-  expect(await openReader(expiresAt - 1).findRun(RUN_A)).toMatchObject({ state: 'awaiting-approval' });
+  expect(openReader(expiresAt - 1).findRun(RUN_A)).toMatchObject({ state: 'awaiting-approval' });
   const late = openReader(expiresAt);
   expect(await late.expireRuns(expiresAt)).toEqual([]);
-  expect(await late.listRuns({})).toMatchObject([{ state: 'expired' }]);
-  expect(await late.listRuns({ states: ['awaiting-approval'] })).toEqual([]);
-  expect(await writer.findRun(RUN_A)).toMatchObject({ state: 'awaiting-approval' });
+  expect(late.listRuns({})).toMatchObject([{ state: 'expired' }]);
+  expect(late.listRuns({ states: ['awaiting-approval'] })).toEqual([]);
+  expect(writer.findRun(RUN_A)).toMatchObject({ state: 'awaiting-approval' });
 });
 
 test('an empty database file has no records', async () => {
   writeFileSync(join(folder.path, 'lockstep.db'), '');
-  expect(await openReader().listRuns({})).toEqual([]);
+  expect(openReader().listRuns({})).toEqual([]);
 });
 
 test('a newer or corrupt database is refused', async () => {

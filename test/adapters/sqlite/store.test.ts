@@ -26,7 +26,7 @@ test('round-trips any member name that LXD allows and keeps the hash chain valid
   if (!opened.ok) throw new Error(opened.error.text);
   const members = ['m1', 'a,b', '100%', '%2C', 'rack 1@home'].map(requireMemberName);
   await opened.value.appendTimeline([anEntry('seen', { kind: 'finding-appeared', members })], T0);
-  const entries = await opened.value.listTimeline({});
+  const entries = opened.value.listTimeline({});
   await opened.value.close();
   directory.remove();
   expect(entries[0]?.members).toEqual(members);

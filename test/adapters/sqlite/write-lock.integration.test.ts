@@ -32,10 +32,10 @@ test('waits for the write lock without blocking the event loop', async () => {
   // If the commit blocked inside SQLite, it would time out before this process could release the lock.
   const waiting = store.setMeta('a', '1');
   await sleep(200);
-  expect(await store.getMeta('a')).toBeNull();
+  expect(store.getMeta('a')).toBeNull();
   other.exec('COMMIT');
   await waiting;
-  expect(await store.getMeta('a')).toBe('1');
+  expect(store.getMeta('a')).toBe('1');
 });
 
 test('fails with data-busy when the lock is held for too long', async () => {
@@ -45,5 +45,5 @@ test('fails with data-busy when the lock is held for too long', async () => {
   clearInterval(ticker);
   other.exec('ROLLBACK');
   expect(ticks).toBeGreaterThan(20);
-  expect(await store.getMeta('a')).toBeNull();
+  expect(store.getMeta('a')).toBeNull();
 });

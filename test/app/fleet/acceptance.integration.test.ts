@@ -79,7 +79,7 @@ test('a member can stay switched off, which lifts no refusal and hides no outage
     team.setLink(state);
     await team.watch();
   }
-  expect(await team.store.findOpenIncident('prod')).toBeNull();
+  expect(team.store.findOpenIncident('prod')).toBeNull();
   expect(await team.type('Dan', 'status')).toMatchObject([
     saying(/healthy, with 2 accepted warnings/, { tone: 'good' }),
   ]);

@@ -75,7 +75,7 @@ test.for([
 test('a member after a duration is not read as its minutes and seconds', async () => {
   const team = await startTeam('prod');
   await team.type('Ada', 'reboot prod --at 2h30 m2');
-  expect(await team.store.listRuns({})).toMatchObject([{ plan: { operation: { members: ['m2'] } } }]);
+  expect(team.store.listRuns({})).toMatchObject([{ plan: { operation: { members: ['m2'] } } }]);
 });
 
 test.each([
@@ -86,7 +86,7 @@ test.each([
   const team = await startTeam('prod');
   await team.type('Ada', 'restart prod m2');
   await team.type('Ben', line);
-  expect(await team.store.listRuns({ limit: 1 })).toMatchObject([{ state: 'rejected', approvals: [{ reason }] }]);
+  expect(team.store.listRuns({ limit: 1 })).toMatchObject([{ state: 'rejected', approvals: [{ reason }] }]);
 });
 
 test('a mute accepts a time with the look-alike colon that Slack shows', async () => {

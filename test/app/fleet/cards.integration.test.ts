@@ -203,7 +203,7 @@ test('planned work that awaits approval is not on the card of an outage, and is 
   expect(card.summary).toBe('prod: Storage pool local is full on m3');
   expect(card.text).toContain('Now: Delete snapshots');
   const [summary] = (await team.readReport((await team.listIncidents()).at(-1))).split('<details>');
-  expect(await team.store.listRuns({})).toMatchObject([{ state: 'awaiting-approval' }]);
+  expect(team.store.listRuns({})).toMatchObject([{ state: 'awaiting-approval' }]);
   expect(await team.readReport((await team.listIncidents()).at(-1))).toMatch(/Time to detect:\*\* at most [45] min/);
   expect(summary).toMatch(/## Still open[^]*The run to restart LXD on m2 .* Awaiting approval/);
   expect(summary).toMatch(/is full on m3: .*db3.* cannot write[^]*could not write[^]*up to about 4 min late/);

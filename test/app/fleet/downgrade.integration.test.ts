@@ -58,8 +58,8 @@ test('a downgrade that is recovered at once has one cause, which the run has rep
   await team.watch(3);
 
   const [incident] = await team.listIncidents();
-  const runs = await team.store.listRuns({});
-  const owned = await loadIncidentRecord(team.store, incident);
+  const runs = team.store.listRuns({});
+  const owned = loadIncidentRecord(team.store, incident);
   expect(new Set(owned.problems.map(({ kind }) => kind)).size).toBeGreaterThan(3);
   expect(listProblemRows(owned, runs, team.clock.nowMs())).toMatchObject([{ kind: 'stale-counter', run: runs[0] }]);
   expect(findIncidentCard(team).text).toContain('What was wrong: Version skew after a downgrade.');

@@ -11,11 +11,11 @@ test.for([
   const team = await startTeam('prod');
   const question = (await team.type('Ada', `evacuate prod m2 --at "in 2h" --reason '${REASON}'`)).at(-1);
   expect(question.actions.map((action) => action.label)).toEqual(['Stop in place', 'Move with disks']);
-  expect(await team.store.listRuns({})).toEqual([]);
+  expect(team.store.listRuns({})).toEqual([]);
 
   await team.press('Ada', question, label);
 
-  expect(await team.store.listRuns({})).toMatchObject([
+  expect(team.store.listRuns({})).toMatchObject([
     { reason: REASON, plan: { startsAt: expect.any(Number), operation: { name: 'evacuate', options } } },
   ]);
 });
@@ -24,12 +24,12 @@ test('an answer needs the role that the request needs', async () => {
   const team = await startTeam('prod');
   const question = (await team.type('Ada', `evacuate prod m2 --reason '${REASON}'`)).at(-1);
   await team.press('Dan', question, 'Stop in place');
-  expect(await team.store.listRuns({})).toEqual([]);
+  expect(team.store.listRuns({})).toEqual([]);
 });
 
 test('options that contradict each other plan nothing', async () => {
   const team = await startTeam('prod');
   const [answer] = await team.type('Ada', 'reboot prod --stop-instances --move-instances');
   expect(answer.text).toContain('contradict each other');
-  expect(await team.store.listRuns({})).toEqual([]);
+  expect(team.store.listRuns({})).toEqual([]);
 });

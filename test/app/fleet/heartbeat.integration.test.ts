@@ -34,7 +34,7 @@ async function start({ hasWebhook = false } = {}, ...specs) {
       await team.watch(5);
       return outside.count - before;
     },
-    check: async () => (await checkHeartbeat(team.store, { isConfigured: true, now: team.clock.nowMs() }))[0],
+    check: async () => checkHeartbeat(team.store, { isConfigured: true, now: team.clock.nowMs() })[0],
   };
 }
 

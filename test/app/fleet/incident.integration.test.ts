@@ -17,7 +17,7 @@ test.for(['power loss', 'crash', 'damaged log'])(
     expect(card.text).toContain('Now: ');
     expect(card.actions.at(-1)).toMatchObject({ command: offered.command });
     await team.press('Ada', card, offered.label);
-    expect(await team.store.listTimeline({ kind: 'plan-refused' })).toEqual([]);
+    expect(team.store.listTimeline({ kind: 'plan-refused' })).toEqual([]);
   },
 );
 
@@ -34,7 +34,7 @@ test("names the lead, and takes an approver's note and a summary after the autom
   await team.type('Ada', 'incident resolve "PDU replaced"');
   expect(card.text).toMatch(/Resolution: PDU replaced.*led by Ben/s);
 
-  const [incident] = await team.store.listIncidents({});
+  const [incident] = team.store.listIncidents({});
   expect(await team.readReport(incident)).toMatch(
     /## Summary\n\nPDU replaced\n.*## Events.*m3 is down.*Ben: root cause was PDU 4/s,
   );
@@ -55,7 +55,7 @@ test('a change of the refresh hold is not credited with the repair', async () =>
   await team.type('Ada', 'unhold prod');
   await team.type('Ben', 'approve');
   await team.watch();
-  expect(await team.store.listRuns({})).toMatchObject([{ strategy: 'unhold', state: 'succeeded' }]);
+  expect(team.store.listRuns({})).toMatchObject([{ strategy: 'unhold', state: 'succeeded' }]);
   repairHost(prod, prod.member('m3'));
   await team.watch(4);
   expect(card.text).toMatch(/incident resolved.*fixed outside Lockstep/s);

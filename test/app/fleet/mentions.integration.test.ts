@@ -47,7 +47,7 @@ test('a pause mentions people once, and so do its reminder and each outage behin
   await team.type('Ada', 'evacuate prod m2 --move-instances');
   await team.type('Ben', 'approve --confirm-stop 2');
   await judge.watch(2);
-  expect(await team.store.findActiveRun('prod')).toMatchObject({ state: 'paused' });
+  expect(team.store.findActiveRun('prod')).toMatchObject({ state: 'paused' });
   expect(listMentions()).toMatchObject([saying(/paused/)]);
   await play('m3: crash', 'm3: repair');
   await team.type('Ada', 'incident resolve prod');

@@ -16,7 +16,7 @@ async function request(option: string) {
     instance,
     card: answers.findLast(({ actions }) => actions.length > 0),
     start: () => runInstanceStart(world, member('m2'), instance),
-    readState: async () => (await team.store.listRuns({}))[0].state,
+    readState: async () => team.store.listRuns({})[0].state,
   };
 }
 

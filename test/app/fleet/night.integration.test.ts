@@ -170,7 +170,7 @@ test.for(['no cluster', 'staging', 'prod'])('a shared outage has one reminder, a
   expect(reminder.mentions).toEqual([ON_CALL]);
   expect(clusters.filter((name) => reminder.summary.includes(name))).toEqual(clusters.filter((name) => name !== muted));
   await team.press('Ben', reminder, 'Acknowledge');
-  expect(await team.store.listIncidents({})).toMatchObject(clusters.map(() => ({ state: 'acknowledged' })));
+  expect(team.store.listIncidents({})).toMatchObject(clusters.map(() => ({ state: 'acknowledged' })));
 });
 
 test('a repair that awaits approval ends with its outage', async () => {

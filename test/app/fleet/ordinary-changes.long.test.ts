@@ -18,7 +18,7 @@ async function scheduleBoth() {
     expect(card, posted.map(({ text }) => text).join('\n')).toBeDefined();
     await team.press('Ben', card, card.actions[0].label);
   }
-  const listRuns = async () => (await team.store.listRuns({})).toReversed();
+  const listRuns = async () => team.store.listRuns({}).toReversed();
   return { team, prod, listRuns, boots: prod.member('m2').boots };
 }
 

@@ -105,7 +105,7 @@ test.for(sampleCases(['paused', 'accepted', 'aborted']))(
     const hasRelease = (member) => member.revision === staging.builds.higher.revision;
     while (!staging.world.state.members.every(hasRelease)) await team.wait(1);
     // The instances die until the verification has given up.
-    while ((await team.store.findActiveRun('staging')).state !== 'paused') {
+    while (team.store.findActiveRun('staging').state !== 'paused') {
       killInstances(staging);
       await team.wait(1);
     }
@@ -114,7 +114,7 @@ test.for(sampleCases(['paused', 'accepted', 'aborted']))(
       await team.type('Ben', state === 'accepted' ? 'resume staging done' : 'abort staging');
     }
     await waitUntil(team, end);
-    expect(await team.store.listRuns({ cluster: 'staging' })).toMatchObject([{ state }]);
+    expect(team.store.listRuns({ cluster: 'staging' })).toMatchObject([{ state }]);
     expect(isUpgraded(team.sites.prod)).toBe(false);
   },
 );

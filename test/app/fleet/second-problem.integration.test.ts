@@ -100,7 +100,7 @@ test.for(['recover prod', 'incident reopen prod'])('"%s" takes over an outage th
   await team.type('Ben', 'reject');
   repairHost(prod, prod.member('m3'));
   await team.watch(5);
-  expect(await team.store.findOpenIncident('prod')).toBeNull();
+  expect(team.store.findOpenIncident('prod')).toBeNull();
 });
 
 test('instances that die behind an accepted outage end the acceptance and call people', async () => {
@@ -135,8 +135,8 @@ test.for(['prod', 'ci'])('a cut of the link gets its own card, and leaves that o
   const shared = (await team.watch()).find(({ thread }) => thread === null);
   expect([own, shared]).toMatchObject([saying(/m3 is down/), saying(/are unreachable/)]);
   await team.type('Ada', 'incident resolve only our VPN', shared.id);
-  expect(await team.store.listIncidents({ states: ['resolved'] })).toHaveLength(1);
-  expect(await team.store.findOpenIncident(name)).not.toBeNull();
+  expect(team.store.listIncidents({ states: ['resolved'] })).toHaveLength(1);
+  expect(team.store.findOpenIncident(name)).not.toBeNull();
 });
 
 test('a report does not count an older problem of another member', async () => {

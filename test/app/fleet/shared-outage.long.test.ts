@@ -42,7 +42,7 @@ test('each cluster has its own incident, and one click acknowledges all of them'
   const [card] = await team.watch();
   expect((await team.type('Dan', 'incident list ci'))[0].text).toMatch(/No member is reachable/);
   await team.press('Ada', card, 'Acknowledge');
-  const incidents = await team.store.listIncidents({});
+  const incidents = team.store.listIncidents({});
   expect(incidents.map(({ cluster, state }) => `${cluster} ${state}`).toSorted()).toEqual([
     'ci acknowledged',
     'lab acknowledged',
@@ -58,7 +58,7 @@ test.for(['prod', 'ci'])('turning monitoring off for %s does not silence the oth
   await team.type('Ada', `watch off ${name}`);
   team.setLink('up', [name]);
   expect(listCalls(await team.watch(10))).toHaveLength(1);
-  expect(await team.store.findOpenIncident(name === 'prod' ? 'ci' : 'prod')).toMatchObject({ state: 'open' });
+  expect(team.store.findOpenIncident(name === 'prod' ? 'ci' : 'prod')).toMatchObject({ state: 'open' });
 });
 
 test('names a jump host only if no cluster behind it answers', async () => {
@@ -89,7 +89,7 @@ test.for(['prod', 'ci'])('calls again if %s stays away, even after the incident 
   team.setLink('up');
   team.setLink('down', [name]);
   expect(listCalls(await team.watch(5))).toMatchObject([saying(/no member is reachable/i)]);
-  expect(await team.store.findOpenIncident(name)).toMatchObject({ state: 'open' });
+  expect(team.store.findOpenIncident(name)).toMatchObject({ state: 'open' });
   const incidentEvents = team.events.filter(({ event }) => event.startsWith('incident.'));
   expect(incidentEvents.filter(({ incident, severity }) => incident === null || severity === null)).toEqual([]);
 });
@@ -136,7 +136,7 @@ test('a flapping link stops alerting after the fourth cut, and is then left to t
     ...Array(3).fill(saying(/The incident is reopened/)),
     saying(/has not been acknowledged/),
   ]);
-  expect(await team.store.listIncidents({})).toHaveLength(3);
+  expect(team.store.listIncidents({})).toHaveLength(3);
 });
 
 test('a rate limit costs only its pause, and mentions go first', async () => {

@@ -37,8 +37,8 @@ test.for([90, 0])(
     await team.type('Ada', 'recover prod');
     await team.type('Ben', 'approve');
     await team.watch();
-    expect(await team.store.listRuns({})).toMatchObject([{ strategy: 'restart', state: 'succeeded' }]);
-    const entries = await team.store.listTimeline({ cluster: 'prod' });
+    expect(team.store.listRuns({})).toMatchObject([{ strategy: 'restart', state: 'succeeded' }]);
+    const entries = team.store.listTimeline({ cluster: 'prod' });
     expect(entries.filter(({ finding, kind }) => finding === 'space-low' && kind.startsWith('finding-'))).toHaveLength(
       1,
     );
@@ -73,7 +73,7 @@ test('no instance is moved to a full pool, by an evacuation or a restore', async
   expect((await team.type('Ada', 'restore prod m2 --move-instances')).at(-1)).toMatchObject(
     saying(/local is full on m2/),
   );
-  expect(await team.store.listRuns({})).toMatchObject([{ strategy: 'evacuate', state: 'succeeded' }]);
+  expect(team.store.listRuns({})).toMatchObject([{ strategy: 'evacuate', state: 'succeeded' }]);
 });
 
 test.for([
@@ -88,7 +88,7 @@ test.for([
     prod.morePoolReadings.push(`p${id} stat ${freeGib} ${2 ** 30} 0 0 1000 b${id} ef53`);
   }
   const posted = await team.watch();
-  const said = await team.store.listTimeline({ cluster: 'prod', kind: 'watch-said' });
+  const said = team.store.listTimeline({ cluster: 'prod', kind: 'watch-said' });
   expect(said.length).toBeGreaterThan(30);
   expect(posted.length).toBeLessThanOrEqual(5);
   expect(posted).toContainEqual(expect.objectContaining(saying(new RegExp(`${said.length - 4} more problems`))));

@@ -56,7 +56,7 @@ test('a pool that keeps giving no answer is a warning that cannot be accepted, a
   expect(messages).toContainEqual(expect.objectContaining(saying(/local gives no answer on m2/, { mentions: [] })));
   expect(messages.map(({ text }) => text).join()).not.toContain('Accept warning');
   expect(await answer('restore prod m2 --move-instances')).toMatchObject(saying(/local gives no answer on m2/));
-  expect(await team.store.listRuns({})).toMatchObject([{ strategy: 'evacuate', state: 'succeeded' }]);
+  expect(team.store.listRuns({})).toMatchObject([{ strategy: 'evacuate', state: 'succeeded' }]);
 });
 
 test('an inactive thin pool takes instances, with a warning', async () => {

@@ -122,7 +122,7 @@ test.for(SEEDS)('all outlets agree with the simulator in story %i', async (seed)
     const status = replies.findLast(({ thread }) => thread === null);
     const history = replies.find(({ text }) => text.includes('history of'));
     const timeline = await readTimeline(team);
-    const incident = await team.store.findOpenIncident('prod');
+    const incident = team.store.findOpenIncident('prod');
     const lastEvent = team.events.findLast(({ event }) => /opened|resolved/.test(event))?.event ?? 'incident.resolved';
 
     if (status.tone === 'good')

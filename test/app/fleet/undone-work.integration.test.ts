@@ -158,6 +158,6 @@ test('a row of the report does not name a member that failed at another time', a
     await team.watch(minutes);
   }
   const [incident] = await team.listIncidents();
-  const rows = listProblemRows(await loadIncidentRecord(team.store, incident), [], team.clock.nowMs());
+  const rows = listProblemRows(loadIncidentRecord(team.store, incident), [], team.clock.nowMs());
   expect(rows.map(({ title }) => title)).toEqual(['LXD is stopped on m2', 'LXD is stopped on m3']);
 });

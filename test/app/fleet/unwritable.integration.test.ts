@@ -12,13 +12,13 @@ async function restartM1(full: readonly string[]) {
   for (const name of full) team.locks.unwritable.add(name);
   await team.type('Ben', 'approve');
   await team.watch(4);
-  return { run: (await team.store.listRuns({}))[0], team };
+  return { run: team.store.listRuns({})[0], team };
 }
 
 test('a run goes on without the lock of a member on which it has no step, and says so once', async () => {
   const { run, team } = await restartM1(['m2']);
   expect(run.state).toBe('succeeded');
-  const notes = (await team.store.listTimeline({ run: run.id })).filter(({ text }) => text.includes('without a lock'));
+  const notes = team.store.listTimeline({ run: run.id }).filter(({ text }) => text.includes('without a lock'));
   expect(notes).toMatchObject([saying(/on m2.*No space left on device/)]);
 });
 

@@ -121,10 +121,10 @@ test('an instance that its owner has stopped is no problem', async () => {
 
 test('a member that is busy with a step keeps its state and its instances', async () => {
   const { monitor, sight } = await startSimulated();
-  const before = await monitor.listEntries();
+  const before = monitor.listEntries();
   sight.busy = ['m1', 'm3'];
   await monitor.watch(3);
-  expect(await monitor.listEntries()).toEqual(before);
+  expect(monitor.listEntries()).toEqual(before);
 });
 
 test('a member that fails while it is busy with a step is dated from its last reading', async () => {
@@ -135,7 +135,7 @@ test('a member that fails while it is busy with a step is dated from its last re
   await play(world, 'start', 'm3 loses power');
   sight.busy = [];
   await monitor.watch();
-  const [{ since }] = (await monitor.listEntries({ kind: 'member-state' })).filter(({ state }) => state !== 'serving');
+  const [{ since }] = monitor.listEntries({ kind: 'member-state' }).filter(({ state }) => state !== 'serving');
   expect(since).toBeLessThanOrEqual(readAt);
 });
 
@@ -169,9 +169,7 @@ test('the incident of a cluster that leaves the configuration ends with that rea
     event: 'incident.resolved',
     text: expect.stringContaining('no longer in the configuration'),
   });
-  expect(await monitor.listEntries({ kind: 'finding-cleared' })).toMatchObject([
-    { says: [{ reason: 'unconfigured' }] },
-  ]);
+  expect(monitor.listEntries({ kind: 'finding-cleared' })).toMatchObject([{ says: [{ reason: 'unconfigured' }] }]);
 });
 
 test('an instance that was down before an unrelated outage does not keep its incident open', async () => {

@@ -143,7 +143,7 @@ test.for(KINDS)('%s stays open out of sight, and ends with its repair', async (k
   });
   onTestFinished(() => monitor.close());
   async function show(observation, probes: number) {
-    const after = (await monitor.deps.store.timelineHead())?.sequence ?? 0;
+    const after = monitor.deps.store.timelineHead()?.sequence ?? 0;
     scene.observation = observation;
     await monitor.watch(probes);
     return monitor.listEntries({ after });
@@ -180,7 +180,7 @@ test.for(KINDS)('%s stays open out of sight, and ends with its repair', async (k
 test.for(Object.keys(FAULTS))('on the simulator, no broken part gives an all-clear while %s', async (fault) => {
   const world = await startSimulated();
   const { monitor, sight } = world;
-  const after = (await monitor.deps.store.timelineHead()).sequence;
+  const after = monitor.deps.store.timelineHead().sequence;
   await play(world, 'start', fault);
   const open = monitor.metrics.probe.findings.map(({ kind }) => expect.objectContaining({ kind }));
   sight.stepS = 0;
@@ -189,9 +189,9 @@ test.for(Object.keys(FAULTS))('on the simulator, no broken part gives an all-cle
     sight.alter = (...args) => loss.apply(...args);
     await monitor.watch();
     expect(monitor.metrics.probe.findings, name).toEqual(expect.arrayContaining(open));
-    const given = (await monitor.listEntries({ after })).filter((entry) =>
-      FAULTS[fault].isAlert ? isAllClear(entry) : entry.finding === 'in-step',
-    );
+    const given = monitor
+      .listEntries({ after })
+      .filter((entry) => (FAULTS[fault].isAlert ? isAllClear(entry) : entry.finding === 'in-step'));
     expect(
       given.map(({ text }) => text),
       name,

@@ -85,13 +85,8 @@ export function createMonitor({ members, clock, releases, probe }) {
     async watch(count = 1): Promise<void> {
       const { deps } = process;
       for (let index = 0; index < count; index += 1) {
-        process.cached ??= { state: await findWatchState(deps.store, cluster.name), writtenAt: null };
-        process.cached = await watchOnce(
-          deps,
-          cluster,
-          await findWatchSetting(deps.store, cluster.name),
-          process.cached,
-        );
+        process.cached ??= { state: findWatchState(deps.store, cluster.name), writtenAt: null };
+        process.cached = await watchOnce(deps, cluster, findWatchSetting(deps.store, cluster.name), process.cached);
         await deliver();
       }
     },
@@ -104,7 +99,7 @@ export function createMonitor({ members, clock, releases, probe }) {
       return replies.map(({ message, data }) => ({ text: listTexts(message), tone: message.tone, data }));
     },
     /** Oldest first. */
-    listIncidents: async () => (await database.listIncidents({})).toReversed(),
+    listIncidents: async () => database.listIncidents({}).toReversed(),
     listEntries: (query = {}) => database.listTimeline(query),
     async readCard({ id }): Promise<string> {
       const { message } = await createCardRenderer(process.deps).render({ kind: 'incident', incident: id }, 'slack');

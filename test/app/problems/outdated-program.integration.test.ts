@@ -29,7 +29,7 @@ test('a program that only lacks the newest reading raises no false alarm', async
   await monitor.watch(3);
   const [{ data }] = await monitor.type('status prod');
   expect(data).toMatchObject({ findings: [{ kind: 'program-outdated' }] });
-  expect(await monitor.listEntries({ kind: 'watch-said' })).toMatchObject([{ finding: 'program-outdated' }]);
+  expect(monitor.listEntries({ kind: 'watch-said' })).toMatchObject([{ finding: 'program-outdated' }]);
 });
 
 test('a source that is lost is reported, and status says what it cannot tell', async () => {
@@ -44,7 +44,7 @@ test('a source that is lost is reported, and status says what it cannot tell', a
   const findings = [{ kind: 'source-unreadable', severity: 'warning' }, { kind: 'program-outdated' }];
   expect(data).toMatchObject({ findings, unchecked: ['ceph', 'instances'] });
   expect(text).toContain('db1 is not running');
-  expect(await monitor.listEntries({ kind: 'incident-opened' })).toEqual([]);
+  expect(monitor.listEntries({ kind: 'incident-opened' })).toEqual([]);
 });
 
 test.for(['peer-unreachable', 'pool-unavailable', 'network-unavailable'])(

@@ -32,7 +32,7 @@ async function recordStory(seed: number, look) {
     FAULTS[name][change](world);
     for (let probe = 0; probe < 3; probe += 1) {
       await look(monitor);
-      const { problems, instances, sources, ended, periods } = (await loadRecord(monitor.deps.store, 'prod')).record;
+      const { problems, instances, sources, ended, periods } = loadRecord(monitor.deps.store, 'prod').record;
       // A restart forgets the probes without news since the last write, so the last sighting can be an earlier one.
       const open = problems.map((one) => ({
         ...one,
@@ -49,7 +49,7 @@ async function recordStory(seed: number, look) {
       });
     }
   }
-  const entries = (await monitor.listEntries()).filter(({ kind }) => /^(?:finding|member)-/.test(kind));
+  const entries = monitor.listEntries().filter(({ kind }) => /^(?:finding|member)-/.test(kind));
   return {
     records,
     entries: entries.map(({ kind, finding, members, member, state }) => [kind, finding, members, member, state]),

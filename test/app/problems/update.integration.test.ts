@@ -38,8 +38,8 @@ test.for([
 ])('no alert of %s is repeated or lost: %s', async ([release, situation]) => {
   const world = await startUpdated(release, situation);
   await world.monitor.watch(4);
-  expect(await world.monitor.listEntries({ kind: 'watch-said' })).toEqual([]);
-  expect(await world.monitor.listEntries({ kind: 'finding-cleared' })).toEqual([]);
+  expect(world.monitor.listEntries({ kind: 'watch-said' })).toEqual([]);
+  expect(world.monitor.listEntries({ kind: 'finding-cleared' })).toEqual([]);
   expect(await listStates(world)).toEqual(['open']);
   for (const fault of situation.split(', ')) await play(world, 'end', fault);
   expect(await listStates(world)).toEqual(['resolved']);

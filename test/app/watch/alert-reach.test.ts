@@ -39,7 +39,7 @@ test.for([
   ['an empty notify', [CHANNEL, 'notify: []'], 'slack:U01ALICE', {}, 'fail', 'noMention'],
 ] as const)('checks a cluster with %s', async ([, keys, operator, outlets, state, reason]) => {
   const { store, clusters } = openService(configure(keys, operator));
-  expect(await checkAlertReach(store, clusters, { ...SLACK, ...outlets })).toMatchObject([
+  expect(checkAlertReach(store, clusters, { ...SLACK, ...outlets })).toMatchObject([
     { id: 'alerts', target: 'prod', state, next: reason === null ? null : ALERT_REACH_TEXT[reason]().next },
   ]);
 });
@@ -48,7 +48,7 @@ test("a shell without the service's credentials judges by what the service had a
   const check = async (config: Config, service: object | null): Promise<string> => {
     const deps = openService(config, service ?? {});
     if (service !== null) await saveServiceOutlets(deps);
-    return (await checkAlertsFromShell(deps.store, config))[0].state;
+    return checkAlertsFromShell(deps.store, config)[0].state;
   };
   expect(await check(configure([]), null)).toBe('fail');
   expect(await check(configure([]), { webhook: {} })).toBe('ok');
@@ -73,24 +73,24 @@ test.for([
   const deps = openService(service, service.slack === null ? { chats: new Map() } : {});
   await saveServiceOutlets(deps);
   const running = { pid: 1, count: 0, ok: true, lines: [], fingerprints: service.secrets.map(getFingerprint) };
-  const checks = await checkAlertsFromShell(deps.store, requireConfig({ yaml, env: shellEnv }), running);
+  const checks = checkAlertsFromShell(deps.store, requireConfig({ yaml, env: shellEnv }), running);
   const state = 'SLACK_BOT_TOKEN' in shellEnv ? 'fail' : 'warn';
   expect(checks.filter((check) => check.state !== 'ok')).toMatchObject(failed.map((id) => ({ id, state })));
 });
 
 test('the start names the defaults that now apply to a file, and what it lacks', async () => {
   const { text, next } = ALERT_REACH_TEXT.noChannel();
-  expect(await listAlertNotices(openService(configure([], 'slack:U01ALICE')))).toEqual([
+  expect(listAlertNotices(openService(configure([], 'slack:U01ALICE')))).toEqual([
     ALERT_REACH_TEXT.defaultMonitoring(['prod'], 60_000),
     ALERT_REACH_TEXT.defaultMentions(['prod']),
     ALERT_REACH_TEXT.warning(['prod'], `${text} ${next}`),
   ]);
-  expect(await listAlertNotices(openService(configure([CHANNEL, NOTIFY, 'watch: {every: 60s}'])))).toEqual([]);
+  expect(listAlertNotices(openService(configure([CHANNEL, NOTIFY, 'watch: {every: 60s}'])))).toEqual([]);
 });
 
 test('the service monitors a cluster without a watch key, and a standalone console does not', async () => {
   const { store, clusters } = openService(configure([]));
-  const setting = await findWatchSetting(store, clusters[0].name);
+  const setting = findWatchSetting(store, clusters[0].name);
   expect(getWatchPeriod(clusters[0], setting, 'configured')).toBe(60_000);
   expect(getWatchPeriod(clusters[0], setting, 'asked')).toBeNull();
 });
@@ -103,7 +103,7 @@ test.for([
   const deps = openService(configure([]));
   const [cluster] = deps.clusters;
   await deps.store.setMeta('watch-setting:prod', JSON.stringify(stored));
-  expect(getWatchPeriod(cluster, await findWatchSetting(deps.store, cluster.name), 'configured')).toBeNull();
-  expect(await checkAlertReach(deps.store, deps.clusters, SLACK)).toMatchObject([{ state: 'warn' }]);
-  expect(await listAlertNotices(deps)).toEqual([expect.stringContaining('watch on prod')]);
+  expect(getWatchPeriod(cluster, findWatchSetting(deps.store, cluster.name), 'configured')).toBeNull();
+  expect(checkAlertReach(deps.store, deps.clusters, SLACK)).toMatchObject([{ state: 'warn' }]);
+  expect(listAlertNotices(deps)).toEqual([expect.stringContaining('watch on prod')]);
 });

@@ -43,11 +43,11 @@ async function runCommand(line: string, person = 'alice'): Promise<string> {
 async function probe(observation: ClusterObservation): Promise<void> {
   world.clock.now += STEP_MS;
   world.observation = { ...observation, startedAt: world.clock.now, endedAt: world.clock.now };
-  watched = await watchOnce(world.deps, PROD, await findWatchSetting(world.store, PROD.name), watched);
+  watched = await watchOnce(world.deps, PROD, findWatchSetting(world.store, PROD.name), watched);
 }
 
 async function restart(): Promise<void> {
-  watched = { state: await findWatchState(world.store, PROD.name), writtenAt: null };
+  watched = { state: findWatchState(world.store, PROD.name), writtenAt: null };
 }
 
 /** Returns the notifications printed since the last command, followed by the output of `watch list`. */
@@ -85,7 +85,7 @@ describe('watch list', () => {
     setUp();
     await runCommand('watch on prod');
     for (const observation of [HEALTHY, downgradedAll(), downgradedAll()]) await probe(observation);
-    const id = (await world.store.findOpenIncident(PROD.name))?.id ?? '?';
+    const id = world.store.findOpenIncident(PROD.name)?.id ?? '?';
     const output = await runCommand('watch list');
     expect(output).toContain(`incident ${id} 0`);
     expect(output).toContain(`Next: /lxd timeline ${id}`);
@@ -155,7 +155,7 @@ describe('watch mute', () => {
     expect(await runCommand(line)).toContain(
       `${expectedError} Next: /lxd watch mute prod 2h, or 18:00 (UTC), or sat 06:00`,
     );
-    expect(await findWatchSetting(world.store, PROD.name)).toMatchObject({ mutedUntil: null, by: null });
+    expect(findWatchSetting(world.store, PROD.name)).toMatchObject({ mutedUntil: null, by: null });
   });
 
   test('shows its end time in the list, and is canceled by watch on', async () => {
@@ -166,7 +166,7 @@ describe('watch mute', () => {
     );
     expect(await runCommand('watch list')).toMatch(/every 1 min, muted .*alice muted prod until Mon 23 Nov 06:40 UTC/);
     for (const observation of [HEALTHY, downgradedAll(), downgradedAll(), downgradedAll()]) await probe(observation);
-    expect(await world.store.listIncidents({})).toEqual([]);
+    expect(world.store.listIncidents({})).toEqual([]);
     expect(await runCommand('watch on prod')).toMatch(/This ends the mute until .* every 1 min alice/);
     await probe(downgradedAll());
     expect(await readNotifications()).toContain('prod: LXD is down on all 3 members');
@@ -180,7 +180,7 @@ describe('watch mute', () => {
     world.clock.now += 300_000;
     expect(await runCommand('watch list')).not.toContain('muted');
     await probe(downgradedAll());
-    expect(await world.store.listIncidents({})).toHaveLength(1);
+    expect(world.store.listIncidents({})).toHaveLength(1);
   });
 });
 
@@ -195,14 +195,14 @@ describe('an incident opened by monitoring', () => {
     expect(await readNotifications()).not.toContain('LXD is down');
     await probe(downgradedAll());
     const output = await readNotifications();
-    const id = (await world.store.findOpenIncident(PROD.name))?.id ?? '?';
+    const id = world.store.findOpenIncident(PROD.name)?.id ?? '?';
     expect(output).toContain(
       `● prod: LXD is down on all 3 members ${TITLE}. Now: Lower the recorded API extension count (press Plan recovery). Incident ${id} · severity critical · opened 04:40 UTC`,
     );
     expect(output).toContain('[2] Plan recovery');
     expect(output).toContain('Detected: Version skew after a downgrade. LXD exits at every start');
     expect(output).toMatch(/Now: Lower the recorded API extension count: .*recover prod/);
-    const [alert] = await world.store.listTimeline({ kind: 'watch-said' });
+    const [alert] = world.store.listTimeline({ kind: 'watch-said' });
     expect(alert.evidence).toContain('m1 [row] m1: schema 73, api_extensions 402');
     const timeline = await runCommand(`timeline ${id}`);
     expect(timeline).toContain(
@@ -245,12 +245,15 @@ describe('an incident opened by monitoring', () => {
     for (const observation of [HEALTHY, downgradedAll(), downgradedAll(), HEALTHY]) await probe(observation);
     expect(await readNotifications()).not.toContain('resolved');
     await probe(HEALTHY);
-    const id = (await world.store.listIncidents({}))[0]?.id ?? '?';
+    const id = world.store.listIncidents({})[0]?.id ?? '?';
     expect(await readNotifications()).toContain('prod: incident resolved after 30 s');
     expect(await runCommand(`timeline ${id}`)).toContain('The incident is resolved');
-    expect((await world.store.listTimeline({ incident: id })).map(({ text }) => text).join()).toContain(
-      `${id} was resolved: The cluster is healthy again`,
-    );
+    expect(
+      world.store
+        .listTimeline({ incident: id })
+        .map(({ text }) => text)
+        .join(),
+    ).toContain(`${id} was resolved: The cluster is healthy again`);
   });
 
   test('is reported as unknown if its id does not exist', async () => {
@@ -267,7 +270,7 @@ describe('an incident opened by monitoring', () => {
     setUp([PROD, EDGE], false);
     await world.type('alice', 'incident open prod m1 is down');
     await world.type('alice', 'incident open edge e1 is down');
-    const [first, second] = await world.store.listIncidents({});
+    const [first, second] = world.store.listIncidents({});
     const both = new RegExp(`^Several incident IDs start with i: .*${first?.id ?? '?'}.*${second?.id ?? '?'}`);
 
     const withoutId = only(await world.type('alice', 'incident ack'), 'refusal');

@@ -36,10 +36,10 @@ async function watch(spec: ObservationSpec, kind: FindingKind): Promise<Notifica
     world.observation = { ...observation, startedAt: world.clock.now, endedAt: world.clock.now };
     watched = await watchOnce(world.deps, CLUSTER, { on: true, mutedUntil: null, by: null }, watched);
   }
-  const entries = await world.store.listTimeline({ cluster: CLUSTER.name });
+  const entries = world.store.listTimeline({ cluster: CLUSTER.name });
   return {
     warnings: entries.flatMap((entry) => (entry.kind === 'watch-said' && entry.finding === kind ? [entry.text] : [])),
-    incidents: (await world.store.listIncidents({})).map(({ title }) => title),
+    incidents: world.store.listIncidents({}).map(({ title }) => title),
   };
 }
 

@@ -293,12 +293,12 @@ describe('monitoring', () => {
   test('records nothing about pending updates, and opens no incident', async () => {
     const { world, samples, monitor } = setUp({ apt: listed([OPENSSL]) });
     await monitor();
-    const timeline = await world.store.listTimeline({ cluster: 'prod' });
+    const timeline = world.store.listTimeline({ cluster: 'prod' });
     for (let pass = 0; pass < 3; pass += 1) await monitor();
     expect(samples.at(-1)).toMatchObject({ isHealthy: true, findings: [] });
     expect(samples.at(-1).hosts[0].pending.counts.host.security).toBe(1);
-    expect(await world.store.listTimeline({ cluster: 'prod' })).toEqual(timeline);
-    expect(await world.store.findOpenIncident('prod')).toBeNull();
+    expect(world.store.listTimeline({ cluster: 'prod' })).toEqual(timeline);
+    expect(world.store.findOpenIncident('prod')).toBeNull();
   });
 
   test('dates the wait from the oldest security update that is still pending', async () => {

@@ -30,14 +30,13 @@ test('the log is read once when the incident opens, and again when it reopens', 
   expect(reader.requests).toEqual(['log m2']);
   await probeThrice(withDaemons('serving'));
   await probeThrice(withDaemons('serving', 'stopped'));
-  const [incident, ...others] = await world.store.listIncidents({});
+  const [incident, ...others] = world.store.listIncidents({});
   expect(others).toEqual([]);
-  const notes = (await world.store.listTimeline({ kind: 'note' })).filter(({ member }) => member !== null);
+  const notes = world.store.listTimeline({ kind: 'note' }).filter(({ member }) => member !== null);
   expect(notes).toMatchObject([
     { incident: incident?.id, member: 'm2', evidence: expect.stringContaining('version is behind') },
     { incident: incident?.id, member: 'm3' },
   ]);
   // The alert is the one reply in the thread.
-  for (const { sequence } of notes)
-    expect(await world.store.listCards({ kind: 'timeline-entry', sequence })).toEqual([]);
+  for (const { sequence } of notes) expect(world.store.listCards({ kind: 'timeline-entry', sequence })).toEqual([]);
 });

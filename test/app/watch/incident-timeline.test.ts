@@ -43,7 +43,7 @@ async function probe(observation: ClusterObservation): Promise<void> {
 
 async function openIncidentWith(line: string | null): Promise<IncidentId> {
   if (line !== null) await world.type('alice', line);
-  const incident = await world.store.findOpenIncident(CLUSTER.name);
+  const incident = world.store.findOpenIncident(CLUSTER.name);
   if (incident === null) throw new Error('no incident is open');
   return incident.id;
 }

@@ -61,7 +61,7 @@ function startChecker(): void {
 async function restart(): Promise<void> {
   stopping.abort();
   await channel.idle();
-  watched = { state: await findWatchState(world.store, CLUSTER.name), writtenAt: null };
+  watched = { state: findWatchState(world.store, CLUSTER.name), writtenAt: null };
   startChecker();
 }
 
@@ -78,7 +78,7 @@ async function probe(observation: ClusterObservation = HEALTHY, setting = SETTIN
 }
 
 async function warnings(): Promise<readonly string[]> {
-  const entries = await world.store.listTimeline({ cluster: CLUSTER.name });
+  const entries = world.store.listTimeline({ cluster: CLUSTER.name });
   return entries.flatMap(({ kind, finding, text }) =>
     kind === 'watch-said' && finding === 'newer-in-channel' ? [text] : [],
   );
@@ -93,7 +93,7 @@ test('a newer revision is announced once with its details, as a message and not 
     /^prod: LXD 5\.21\.4 .* 5\.21\/stable: schema unchanged\. .*revision 38767, .* upgrade prod$/,
   );
   expect(checkedMembers).toEqual(['m1']);
-  expect(await world.store.listIncidents({})).toEqual([]);
+  expect(world.store.listIncidents({})).toEqual([]);
   const printed = await world.type('alice', 'incident list');
   expect(printed.filter(({ message }) => JSON.stringify(message).includes('LXD 5.21.4 is available'))).toHaveLength(1);
 });
@@ -101,7 +101,7 @@ test('a newer revision is announced once with its details, as a message and not 
 test('the announcement has a button that runs the upgrade command', async () => {
   answer = () => NEXT;
   for (let times = 0; times < 3; times += 1) await probeAndWait();
-  const [entry] = await world.store.listTimeline({ cluster: CLUSTER.name, kind: 'watch-said' });
+  const [entry] = world.store.listTimeline({ cluster: CLUSTER.name, kind: 'watch-said' });
   const shown = await createCardRenderer(world.deps).render(
     { kind: 'timeline-entry', sequence: entry!.sequence },
     'console',
@@ -190,7 +190,7 @@ test('a result that arrives after monitoring has stopped is discarded', async ()
   stopping.abort();
   resolveCheck(NEXT);
   await channel.idle();
-  expect(await world.store.getMeta(`offers:${CLUSTER.name}`)).toBeNull();
+  expect(world.store.getMeta(`offers:${CLUSTER.name}`)).toBeNull();
 });
 
 test('the monitoring loop starts update checks and aborts them when it stops', async () => {

@@ -103,7 +103,7 @@ function createFixture(chats: readonly ChatPort['platform'][] = ['slack']): Fixt
       time.advance(30_000);
     },
     async restart() {
-      watched = { state: await findWatchState(store, CLUSTER.name), writtenAt: null };
+      watched = { state: findWatchState(store, CLUSTER.name), writtenAt: null };
     },
     advance: (ms) => time.advance(ms),
   };
@@ -111,7 +111,7 @@ function createFixture(chats: readonly ChatPort['platform'][] = ['slack']): Fixt
 }
 
 async function timelineKinds(store: Store): Promise<readonly string[]> {
-  return (await store.listTimeline({})).map(({ kind }) => kind);
+  return store.listTimeline({}).map(({ kind }) => kind);
 }
 
 test('opens one incident at the second failed probe, explains it in the thread and resolves it at the second healthy probe', async () => {
@@ -120,28 +120,26 @@ test('opens one incident at the second failed probe, explains it in the thread a
   await fixture.probe();
   fixture.observation = downgradedAll();
   await fixture.probe();
-  expect(await store.findOpenIncident(CLUSTER.name)).toBeNull();
+  expect(store.findOpenIncident(CLUSTER.name)).toBeNull();
   await fixture.probe();
-  const incident = await store.findOpenIncident(CLUSTER.name);
+  const incident = store.findOpenIncident(CLUSTER.name);
   expect(incident).toMatchObject({
     origin: 'watch',
     severity: 'critical',
     place: { platform: 'slack', channel: 'C1' },
   });
-  const notifications = (await store.listTimeline({ incident: incident!.id })).filter(
-    ({ kind }) => kind === 'watch-said',
-  );
+  const notifications = store.listTimeline({ incident: incident!.id }).filter(({ kind }) => kind === 'watch-said');
   expect(notifications[0]).toMatchObject({ finding: 'stale-counter', members: ['m1', 'm2', 'm3'] });
-  const [card] = await store.listCards({ kind: 'incident', incident: incident!.id });
-  const thread = await store.listCards({ kind: 'timeline-entry', sequence: notifications[0]!.sequence });
+  const [card] = store.listCards({ kind: 'incident', incident: incident!.id });
+  const thread = store.listCards({ kind: 'timeline-entry', sequence: notifications[0]!.sequence });
   expect(thread.map(({ parent }) => parent)).toEqual([card?.id]);
   await fixture.probe();
   fixture.observation = HEALTHY;
   await fixture.probe();
-  expect(await store.findOpenIncident(CLUSTER.name)).not.toBeNull();
+  expect(store.findOpenIncident(CLUSTER.name)).not.toBeNull();
   await fixture.probe();
-  expect(await store.findIncident(incident!.id)).toMatchObject({ state: 'resolved', resolved: { by: 'lockstep' } });
-  expect(await store.listIncidents({})).toHaveLength(1);
+  expect(store.findIncident(incident!.id)).toMatchObject({ state: 'resolved', resolved: { by: 'lockstep' } });
+  expect(store.listIncidents({})).toHaveLength(1);
 });
 
 test('posts each return of a dead member, even during a run', async () => {
@@ -154,8 +152,8 @@ test('posts each return of a dead member, even during a run', async () => {
     await fixture.probe();
   }
   const alert = { finding: 'dead-member-running', text: expect.stringContaining('snap stop --disable lxd') };
-  expect(await store.listTimeline({ kind: 'watch-said' })).toMatchObject([alert, alert]);
-  expect(await store.listIncidents({})).toHaveLength(1);
+  expect(store.listTimeline({ kind: 'watch-said' })).toMatchObject([alert, alert]);
+  expect(store.listIncidents({})).toHaveLength(1);
 });
 
 test('announces once that an incident got worse, and mentions the configured users again', async () => {
@@ -165,12 +163,12 @@ test('announces once that an incident got worse, and mentions the configured use
   fixture.observation = downgraded;
   await fixture.probe();
   await fixture.probe();
-  const incident = await store.findOpenIncident(CLUSTER.name);
+  const incident = store.findOpenIncident(CLUSTER.name);
   expect(incident?.severity).toBe('major');
   fixture.observation = downgradedAll();
   for (let probeIndex = 0; probeIndex < 4; probeIndex += 1) await fixture.probe();
-  expect(await store.findIncident(incident!.id)).toMatchObject({ state: 'open', severity: 'critical' });
-  const worse = await store.listTimeline({ kind: 'incident-worsened' });
+  expect(store.findIncident(incident!.id)).toMatchObject({ state: 'open', severity: 'critical' });
+  const worse = store.listTimeline({ kind: 'incident-worsened' });
   expect(worse.map(({ text }) => text)).toEqual([
     expect.stringMatching(/^Incident i\w+ was escalated to severity critical: LXD is down on all 3 members/),
   ]);
@@ -187,13 +185,13 @@ test('neither repeats nor loses a notification when restarted after any probe', 
     await fixture.probe();
     await fixture.restart();
   }
-  expect(await fixture.store.listIncidents({})).toHaveLength(1);
+  expect(fixture.store.listIncidents({})).toHaveLength(1);
   const notifications = (await timelineKinds(fixture.store)).filter((kind) => kind === 'watch-said');
   fixture.observation = HEALTHY;
   await fixture.probe();
   await fixture.restart();
   await fixture.probe();
-  expect((await fixture.store.listIncidents({}))[0]?.state).toBe('resolved');
+  expect(fixture.store.listIncidents({})[0]?.state).toBe('resolved');
   expect((await timelineKinds(fixture.store)).filter((kind) => kind === 'watch-said')).toEqual(notifications);
 });
 
@@ -201,12 +199,12 @@ test('does not repeat a notification if the process dies before saving its state
   const fixture = createFixture();
   fixture.observation = downgradedAll();
   await fixture.probe();
-  const before = await findWatchState(fixture.store, CLUSTER.name);
+  const before = findWatchState(fixture.store, CLUSTER.name);
   await fixture.probe();
   const notifications = (await timelineKinds(fixture.store)).filter((kind) => kind === 'watch-said').length;
   await watchOnce(fixture.deps, CLUSTER, SETTING, { state: before, writtenAt: null });
   expect((await timelineKinds(fixture.store)).filter((kind) => kind === 'watch-said')).toHaveLength(notifications);
-  expect(await fixture.store.listIncidents({})).toHaveLength(1);
+  expect(fixture.store.listIncidents({})).toHaveLength(1);
 });
 
 test('resolves an incident that a user has opened during an outage, when that has ended', async () => {
@@ -231,7 +229,7 @@ test('resolves an incident that a user has opened during an outage, when that ha
   fixture.observation = HEALTHY;
   await fixture.probe();
   await fixture.probe();
-  expect(await fixture.store.findIncident(incident.id)).toMatchObject({ state: 'resolved' });
+  expect(fixture.store.findIncident(incident.id)).toMatchObject({ state: 'resolved' });
 });
 
 test('records findings but opens no incident while muted', async () => {
@@ -239,11 +237,11 @@ test('records findings but opens no incident while muted', async () => {
   const muted = { ...SETTING, mutedUntil: fixture.deps.clock.nowMs() + 3_600_000 };
   fixture.observation = downgradedAll();
   for (let probeIndex = 0; probeIndex < 4; probeIndex += 1) await fixture.probe(muted);
-  expect(await fixture.store.listIncidents({})).toEqual([]);
+  expect(fixture.store.listIncidents({})).toEqual([]);
   expect(await timelineKinds(fixture.store)).toContain('finding-appeared');
   fixture.advance(3_600_000);
   await fixture.probe(muted);
-  expect(await fixture.store.listIncidents({})).toHaveLength(1);
+  expect(fixture.store.listIncidents({})).toHaveLength(1);
 });
 
 test('a mute that starts later leaves alerts on until then', async () => {
@@ -256,7 +254,7 @@ test('a mute that starts later leaves alerts on until then', async () => {
     fixture.observation = downgradedAll();
     for (let probeIndex = 0; probeIndex < 3; probeIndex += 1)
       await fixture.probe({ ...SETTING, mutedFrom: now + fromMs, mutedUntil: now + 7_200_000 });
-    expect(await fixture.store.listIncidents({})).toHaveLength(incidents);
+    expect(fixture.store.listIncidents({})).toHaveLength(incidents);
   }
 });
 
@@ -336,8 +334,8 @@ test.each([
   fixture.store.findActiveRun = async () => run;
   fixture.observation = observation;
   for (let probeIndex = 0; probeIndex < 3; probeIndex += 1) await fixture.probe();
-  expect((await fixture.store.listTimeline({ kind: 'watch-said' })).map(({ finding }) => finding)).toEqual(reported);
-  expect(await fixture.store.listIncidents({})).toHaveLength(reported.length);
+  expect(fixture.store.listTimeline({ kind: 'watch-said' }).map(({ finding }) => finding)).toEqual(reported);
+  expect(fixture.store.listIncidents({})).toHaveLength(reported.length);
 });
 
 test.for([
@@ -348,7 +346,7 @@ test.for([
   fixture.store.findActiveRun = async () => buildRun('reboot', REBOOT, 0, state);
   fixture.observation = stopped('m1');
   for (let probeIndex = 0; probeIndex < 3; probeIndex += 1) await fixture.probe();
-  const [{ text }] = await fixture.store.listTimeline({ kind: 'watch-said' });
+  const [{ text }] = fixture.store.listTimeline({ kind: 'watch-said' });
   expect(text).toMatch(advice);
   expect(text.includes('sudo')).toBe(state === 'paused');
 });
@@ -362,12 +360,12 @@ test.for([
   const fixture = createFixture();
   fixture.observation = off('m2');
   for (let probeIndex = 0; probeIndex < 3; probeIndex += 1) await fixture.probe();
-  const { id } = await fixture.store.findOpenIncident(CLUSTER.name);
+  const { id } = fixture.store.findOpenIncident(CLUSTER.name);
   const run = buildRun('restart', steps, Number(steps === REBOOT), 'paused');
   fixture.store.findActiveRun = async () => ({ ...run, incident: isOwn ? id : null });
   fixture.observation = stopped('m2');
   for (let probeIndex = 0; probeIndex < 3; probeIndex += 1) await fixture.probe();
-  const entries = await fixture.store.listTimeline({ kind: 'watch-said' });
+  const entries = fixture.store.listTimeline({ kind: 'watch-said' });
   const entry = entries.find(({ finding }) => finding === 'daemon-down');
   expect(isPostedInThread(entry, 'slack')).toBe(!isImplied);
 });
@@ -379,11 +377,11 @@ test.for([
   const fixture = createFixture();
   fixture.observation = off('m2');
   for (let probeIndex = 0; probeIndex < 3; probeIndex += 1) await fixture.probe();
-  const { id } = await fixture.store.findOpenIncident(CLUSTER.name);
+  const { id } = fixture.store.findOpenIncident(CLUSTER.name);
   fixture.store.findActiveRun = async () => ({ ...buildRun(strategy, ['reload m1'], 0, 'paused'), incident: id });
   fixture.observation = stopped('m1');
   for (let probeIndex = 0; probeIndex < 3; probeIndex += 1) await fixture.probe();
-  const entries = await fixture.store.listTimeline({ kind: 'watch-said' });
+  const entries = fixture.store.listTimeline({ kind: 'watch-said' });
   const entry = entries.find(({ finding }) => finding === 'daemon-down');
   expect([isPostedInThread(entry, 'slack'), entry.says[0].mentions === true]).toEqual([calls, calls]);
 });
@@ -401,12 +399,12 @@ test('reminds the channel of a paused run at growing intervals, and starts again
       await remindOfPausedRun(deps, CLUSTER);
     }
   }
-  const reminders = await store.listTimeline({ kind: 'watch-said' });
+  const reminders = store.listTimeline({ kind: 'watch-said' });
   expect(reminders.map(({ happenedAt }) => (happenedAt - start) / 3_600_000)).toEqual([
     0.25, 1.25, 5.25, 17.25, 41.25, 42.25,
   ]);
   expect(reminders[1].text).toContain(`${run.id} has been paused for 1 h 15 min`);
-  expect(await store.listCards({ kind: 'timeline-entry', sequence: reminders[0].sequence })).toMatchObject([
+  expect(store.listCards({ kind: 'timeline-entry', sequence: reminders[0].sequence })).toMatchObject([
     { address: { channel: 'C1' }, parent: null },
   ]);
 });
@@ -418,7 +416,7 @@ test('writes nothing for minutes while probe results are unchanged, but still tr
   fixture.writes.length = 0;
   for (let probeIndex = 0; probeIndex < 6; probeIndex += 1) await fixture.probe();
   expect(fixture.writes).toEqual([]);
-  const { members: memory } = await loadRecord(fixture.store, CLUSTER.name);
+  const { members: memory } = loadRecord(fixture.store, CLUSTER.name);
   expect(memory?.at).toBe(fixture.deps.clock.nowMs() - 30_000);
   for (let probeIndex = 0; probeIndex < 6; probeIndex += 1) await fixture.probe();
   expect(new Set(fixture.writes)).toEqual(new Set(['watch:prod', 'problems:prod']));
@@ -438,7 +436,7 @@ test('records revision changes and gaps in monitoring as separate timeline entri
     endedAt: 1_120_000,
   });
   await record({ ...HEALTHY, endedAt: 1_120_000 + 3_600_000 });
-  const entries = await fixture.store.listTimeline({});
+  const entries = fixture.store.listTimeline({});
   const changed = entries.filter(({ kind }) => kind === 'revision-changed');
   expect(changed.map(({ member, since, happenedAt }) => [member, since, happenedAt])).toEqual([
     ['m1', 1_060_000, 1_120_000],
@@ -524,16 +522,16 @@ test.each(['mitigate', 'resolve'])(
     fixture.observation = downgradedAll();
     await fixture.probe();
     await fixture.probe();
-    const { id } = (await store.findOpenIncident(CLUSTER.name))!;
+    const { id } = store.findOpenIncident(CLUSTER.name)!;
     const moment = { at: deps.clock.nowMs(), by: 'lockstep' };
     await store.changeIncident({ incident: id, change: { kind, summary: null }, attribution: moment });
     // A manual state change without a recovery does not reopen the incident, because the problem is already known.
     for (let probeIndex = 0; probeIndex < 3; probeIndex += 1) await fixture.probe();
-    expect(await store.findIncident(id)).toMatchObject({ reopens: 0 });
+    expect(store.findIncident(id)).toMatchObject({ reopens: 0 });
     const verified = { ...HEALTHY, startedAt: deps.clock.nowMs(), endedAt: deps.clock.nowMs() };
     await recordProbe(deps, CLUSTER, diagnose(verified, RELEASES), verified);
     for (let probeIndex = 0; probeIndex < 5; probeIndex += 1) await fixture.probe();
-    expect(await store.findIncident(id)).toMatchObject({ state: 'open', reopens: 1 });
+    expect(store.findIncident(id)).toMatchObject({ state: 'open', reopens: 1 });
   },
 );
 
@@ -543,11 +541,11 @@ test('a host that dies opens no incident while its heartbeat is fresh, and then 
   fixture.observation = buildObservation({ members: threeMemberSpecs({}, { m3: { reach: UNREACHABLE } }) });
   await fixture.probe();
   await fixture.probe();
-  expect(await fixture.store.findOpenIncident(CLUSTER.name)).toBeNull();
+  expect(fixture.store.findOpenIncident(CLUSTER.name)).toBeNull();
   fixture.observation = off('m3');
   await fixture.probe();
   await fixture.probe();
-  expect(await fixture.store.findOpenIncident(CLUSTER.name)).toMatchObject({ severity: 'major', title: 'm3 is down' });
+  expect(fixture.store.findOpenIncident(CLUSTER.name)).toMatchObject({ severity: 'major', title: 'm3 is down' });
 });
 
 test('the incident of a host that refuses SSH becomes major when the host goes down', async () => {
@@ -556,12 +554,12 @@ test('the incident of a host that refuses SSH becomes major when the host goes d
   fixture.observation = buildObservation({ members, row: { m3: silent } });
   await fixture.probe();
   await fixture.probe();
-  expect(await fixture.store.findOpenIncident(CLUSTER.name)).toMatchObject({ severity: 'minor' });
+  expect(fixture.store.findOpenIncident(CLUSTER.name)).toMatchObject({ severity: 'minor' });
   fixture.observation = off('m3');
   await fixture.probe();
   await fixture.probe();
-  expect(await fixture.store.findOpenIncident(CLUSTER.name)).toMatchObject({ severity: 'major' });
-  expect(await fixture.store.listTimeline({ kind: 'incident-worsened' })).toMatchObject([
+  expect(fixture.store.findOpenIncident(CLUSTER.name)).toMatchObject({ severity: 'major' });
+  expect(fixture.store.listTimeline({ kind: 'incident-worsened' })).toMatchObject([
     { text: expect.stringContaining('m3 is down') },
   ]);
 });
@@ -577,7 +575,7 @@ test.for([
   fixture.observation = withTestedLinks(buildObservation({ members }), Object.fromEntries(cuts));
   await fixture.probe();
   await fixture.probe();
-  expect(await fixture.store.findOpenIncident(CLUSTER.name)).toMatchObject({ severity });
+  expect(fixture.store.findOpenIncident(CLUSTER.name)).toMatchObject({ severity });
 });
 
 test('with a full disk, tells the channel once, still reports an outage, and opens its incident later', async () => {
@@ -602,7 +600,7 @@ test('with a full disk, tells the channel once, still reports an outage, and ope
     expect.stringMatching(/^danger prod: LXD is stopped on m2/),
     expect.stringMatching(/^good prod: Lockstep can write to its database again/),
   ]);
-  expect(await store.listIncidents({})).toMatchObject([{ state: 'open', title: 'LXD is stopped on m2' }]);
+  expect(store.listIncidents({})).toMatchObject([{ state: 'open', title: 'LXD is stopped on m2' }]);
 });
 
 test('a mute that has ended does not return if the clock is set back', async () => {
@@ -611,10 +609,10 @@ test('a mute that has ended does not return if the clock is set back', async () 
   const start = deps.clock.nowMs();
   await saveWatchSetting(store, CLUSTER.name, { ...SETTING, on: true, mutedUntil: start + 1000 });
   await dropExpiredMute(deps, CLUSTER.name);
-  expect(isMuted(await findWatchSetting(store, CLUSTER.name), start)).toBe(true);
+  expect(isMuted(findWatchSetting(store, CLUSTER.name), start)).toBe(true);
   fixture.advance(1000);
   await dropExpiredMute(deps, CLUSTER.name);
-  expect(await findWatchSetting(store, CLUSTER.name)).toEqual({ ...SETTING, on: true });
+  expect(findWatchSetting(store, CLUSTER.name)).toEqual({ ...SETTING, on: true });
 });
 
 test('the same outage is reported again after the clock was set back', async () => {
@@ -625,7 +623,7 @@ test('the same outage is reported again after the clock was set back', async () 
     await fixture.probe();
     await fixture.probe();
   }
-  const said = await fixture.store.listTimeline({ kind: 'watch-said' });
+  const said = fixture.store.listTimeline({ kind: 'watch-said' });
   expect(said.map(({ says }) => says[0].code)).toEqual(['trouble', 'trouble', 'relapse']);
 });
 

@@ -110,7 +110,7 @@ test('metrics report pending approvals and undelivered cards without exposing ru
   const store = aStore();
   const run = aRun();
   await store.draftRun(aDraft(run));
-  const platforms = [...new Set((await store.dueCards(T0 * 2)).map(({ address }) => address.platform))];
+  const platforms = [...new Set(store.dueCards(T0 * 2).map(({ address }) => address.platform))];
   const chats = platforms.map((platform) => chat(platform, platforms));
   monitoring.attach({ store, clusters: [{ ...aCluster(), watchEveryMs: 60_000 }], chats });
   await read('/metrics');

@@ -28,7 +28,7 @@ test('a reload updates clusters, roles and members in the shared cluster list', 
   const yaml = yamlWithClusters('prod', 'stage')
     .replace('console:alice', 'console:no-such-login')
     .replace('10.0.0.2', '10.0.0.9');
-  const result = await reloadWith({ yaml });
+  const result = reloadWith({ yaml });
   expect(result).toMatchObject({
     ok: true,
     lines: [
@@ -46,7 +46,7 @@ test('a reload updates clusters, roles and members in the shared cluster list', 
 test('an invalid configuration is refused with all its errors, and none of it is applied', async () => {
   const before = [...clusters];
   const yaml = goodYaml({ 4: '      - {name: m1, hots: 10.0.0.1}', 16: '    watch: {every: soon}' });
-  const refused = await reloadWith({ yaml });
+  const refused = reloadWith({ yaml });
   expect(refused.ok).toBe(false);
   expect(refused.lines.filter((line) => line.includes('clusters.yaml:4'))).not.toEqual([]);
   expect(refused.lines.filter((line) => line.includes('clusters.yaml:16'))).not.toEqual([]);
@@ -60,7 +60,7 @@ describe('removing a cluster', () => {
 
   test('is refused while it has a run in progress, because the run could no longer be aborted', async () => {
     await draft('running');
-    const refused = await reloadWith(withoutTestCluster);
+    const refused = reloadWith(withoutTestCluster);
     expect(refused).toMatchObject({ ok: false });
     expect(refused.lines[0]).toMatch(/clusters\.test: .*removed.*run \w+ is still running/);
     expect(clusters).toHaveLength(2);
@@ -69,25 +69,25 @@ describe('removing a cluster', () => {
   test('is refused while it has a scheduled run', async () => {
     const run = aRun({ cluster: 'test', state: 'approved' });
     await store.draftRun(aDraft({ ...run, plan: { ...run.plan, startsAt: run.createdAt + 86_400_000 } }));
-    expect(await reloadWith(withoutTestCluster)).toMatchObject({ ok: false });
+    expect(reloadWith(withoutTestCluster)).toMatchObject({ ok: false });
   });
 
   test('is allowed if its run is only waiting for approval', async () => {
     await draft('awaiting-approval');
-    expect(await reloadWith(withoutTestCluster)).toMatchObject({ ok: true });
+    expect(reloadWith(withoutTestCluster)).toMatchObject({ ok: true });
     expect(clusters).toHaveLength(1);
   });
 });
 
 test('a reload lists the changed settings that require a restart', async () => {
   const env = { DISCORD_BOT_TOKEN: `${'a'.repeat(26)}.bbbbbb.${'c'.repeat(38)}`, LOCKSTEP_LOG_LEVEL: 'debug' };
-  const result = await reloadWith({ yaml: yamlWithClusters('prod', 'test'), env });
+  const result = reloadWith({ yaml: yamlWithClusters('prod', 'test'), env });
   expect(result.lines.at(-1)).toMatch(/^Restart .* to the Discord settings, LOCKSTEP_LOG_LEVEL\.$/);
 });
 
 test('a reload says that a new webhook URL requires a restart', async () => {
   const env = { LOCKSTEP_WEBHOOK_URL: 'https://ntfy.example.org/secret' };
-  const result = await reloadWith({ yaml: yamlWithClusters('prod', 'test'), env });
+  const result = reloadWith({ yaml: yamlWithClusters('prod', 'test'), env });
   expect(result.lines.at(-1)).toMatch(/^Restart .* to LOCKSTEP_WEBHOOK_URL\.$/);
 });
 

@@ -124,10 +124,10 @@ describe('runs', () => {
   test('are archived about once a month, and kept for at least the configured period', async () => {
     await seedHistory();
     await runRetention(420, { runs: 400 });
-    expect(await store.findRun(RUN_A)).not.toBeNull();
+    expect(store.findRun(RUN_A)).not.toBeNull();
     await runRetention(431, { runs: 400 });
-    expect(await store.findRun(RUN_A)).toBeNull();
-    expect((await store.listTimeline({}))[0]?.text).toBe('day 40');
+    expect(store.findRun(RUN_A)).toBeNull();
+    expect(store.listTimeline({})[0]?.text).toBe('day 40');
     await runRetention(432, { runs: 400 });
     expect(readdirSync(file('archive'))).toHaveLength(1);
     await runRetention(480, { runs: 400 });
@@ -136,7 +136,7 @@ describe('runs', () => {
 
   test('can be verified and read after they are archived', async () => {
     await seedHistory();
-    const [, second] = await store.listTimeline({});
+    const [, second] = store.listTimeline({});
     const { output: before } = await audit();
     await runRetention(500, { runs: 400 });
     expect(await audit()).toMatchObject({

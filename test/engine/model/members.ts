@@ -132,7 +132,7 @@ async function findStep(
   const { mode, 'keep-store-blocked': _keep, ...cleanup } = sent;
   const isCleanup = mode === 'cleanup' && ['remove-patch', 'tidy-upgrade'].includes(call.command);
   const text = formatCall({ command: call.command, args: isCleanup ? { ...cleanup, code: getCodeHash() } : sent });
-  for (const run of await store.listRuns({})) {
+  for (const run of store.listRuns({})) {
     if (lock !== `here:${run.id}`) continue;
     const compiled = run.compiled.find((one) => one.text === text && one.member === target.member.name);
     if (compiled === undefined) continue;

@@ -119,7 +119,7 @@ function assertInvariants(system: System, required: number): void {
  * timeline reports it.
  */
 async function assertFinalState(system: System): Promise<void> {
-  const entries = await system.store().listTimeline({});
+  const entries = system.store().listTimeline({});
   if (verifyChain(entries).kind !== 'intact') throw new Error('the hash chain of the timeline is broken');
   const membersWithPatch = system.members.cluster.members.filter(({ patch }) => patch).map(({ name }) => name);
   const isReported = entries.some(({ text }) => /patch file of run \S+ may remain on/.test(text));

@@ -21,11 +21,11 @@ export function createRecordingStore(store: Store, events: Event[], states: Map<
     const working = work();
     const after = store.listTimeline({});
     const value = await working;
-    const sequence = (await before)?.sequence ?? 0;
+    const sequence = before?.sequence ?? 0;
     logChanges(
       from,
       await getRuns(value),
-      (await after).filter((entry) => entry.sequence > sequence),
+      after.filter((entry) => entry.sequence > sequence),
     );
     return value;
   }

@@ -141,7 +141,7 @@ export async function createSystem({ disk: firstDisk, cluster, prepare }: System
     // A card's next delivery time is stored, so first make up for any backward clock jump.
     await advance(setBack);
     setBack = 0;
-    for (let rounds = 0; (await disk.store.pendingCards()) > 0; rounds += 1) {
+    for (let rounds = 0; disk.store.pendingCards() > 0; rounds += 1) {
       if (rounds > MAX_DELIVERY_ROUNDS) throw new Error('pending cards were never delivered');
       await advance(60_000);
       process.outbox.kick();
@@ -295,7 +295,7 @@ export async function createSystem({ disk: firstDisk, cluster, prepare }: System
     },
     press: (person, token, text) => inbound(person, { kind: 'press', token, text: text ?? null }),
     buttons: (run) => buildRunActions(TOKEN_KEY, run),
-    newest: async () => (await disk.store.listRuns({ limit: 1 }))[0] ?? null,
+    newest: async () => disk.store.listRuns({ limit: 1 })[0] ?? null,
     crash: (codeVersion) => replaceProcess(codeVersion),
     async restart(codeVersion) {
       const stopped = process.runner.stop();

@@ -84,7 +84,7 @@ export const acquireForeignLease: Command = command(
       run,
       by: 'zoe',
       needMs: 60_000,
-      findEndedRun: async () => null,
+      findEndedRun: () => null,
     });
     if (answer.kind === 'refused') await foreignClient.release(cluster, names, run);
   },

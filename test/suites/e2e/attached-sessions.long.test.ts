@@ -59,9 +59,7 @@ describe.skipIf(process.platform !== 'linux')('a console attached to the service
     expect(parseOutputLines(result).findLast(({ data }) => data?.kind === 'run')?.data).toMatchObject({
       state: 'aborted',
     });
-    const [entry] = (await running.service.lockstep.store.listTimeline({})).filter(
-      ({ kind }) => kind === 'abort-asked',
-    );
+    const [entry] = running.service.lockstep.store.listTimeline({}).filter(({ kind }) => kind === 'abort-asked');
     expect(entry?.actor).toBe(`console:ada (OS user ${userInfo().username})`);
   });
 

@@ -49,6 +49,6 @@ describe.skipIf(process.platform !== 'linux')('a terminal attached to the servic
     expect(window.terminal.everything).not.toMatch(/after this step/);
     window.type('exit\r');
     expect(await window.ended).toBe(0);
-    expect((await service.lockstep.store.listRuns({}))[0]?.state).toBe('succeeded');
+    expect(service.lockstep.store.listRuns({})[0]?.state).toBe('succeeded');
   });
 });

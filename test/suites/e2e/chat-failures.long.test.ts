@@ -54,15 +54,15 @@ async function waitForFinalCards(
 ): Promise<readonly string[]> {
   const { lockstep } = service;
   const { store } = lockstep;
-  const listStates = async () => (await store.listRuns({})).map(({ state }) => state);
+  const listStates = async () => store.listRuns({}).map(({ state }) => state);
   await vi.waitFor(async () => expect(await listStates()).not.toContain('awaiting-approval'), { timeout: 120_000 });
   await lockstep.runsIdle();
   await lockstep.outboxIdle();
   // Deliveries that were blocked are retried with a long backoff.
-  await vi.waitFor(async () => expect(await store.pendingCards()).toBe(0), { timeout: 120_000, interval: 500 });
-  const runs = await store.listRuns({});
+  await vi.waitFor(async () => expect(store.pendingCards()).toBe(0), { timeout: 120_000, interval: 500 });
+  const runs = store.listRuns({});
   expect(runs.map(({ state }) => state)).toEqual(runs.map(() => 'succeeded'));
-  const cards = await Promise.all(runs.map(({ id: run }) => store.listCards({ kind: 'run', run })));
+  const cards = runs.map(({ id: run }) => store.listCards({ kind: 'run', run }));
   return cards.flat().map(({ externalId }) => findMessage(externalId ?? '')?.text ?? 'nothing');
 }
 

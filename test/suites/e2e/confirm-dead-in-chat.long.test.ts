@@ -112,7 +112,7 @@ function showTranscript({ driver }: Chat): string {
 }
 
 async function expectRun(chat: Chat, strategy: string, state: string): Promise<void> {
-  const [run] = await chat.lockstep.deps.store.listRuns({ limit: 1 });
+  const [run] = chat.lockstep.deps.store.listRuns({ limit: 1 });
   expect(run, showTranscript(chat)).toMatchObject({ strategy, state });
   expect(chat.driver.violations()).toEqual([]);
 }

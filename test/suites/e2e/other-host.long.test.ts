@@ -78,7 +78,7 @@ describe.skipIf(process.platform !== 'linux')('a service that was killed in mid-
 
     const store = openStore({ dataDir: newDataDir, command: 'test', clock: { nowMs: () => Date.now() } });
     if (!store.ok) throw new Error(store.error.text);
-    const runs = await store.value.listRuns({});
+    const runs = store.value.listRuns({});
     expect(runs.map(({ state }) => state)).toEqual(['succeeded']);
     await store.value.close();
     // The cards posted before the failover show the outcome.

@@ -136,7 +136,7 @@ describe.skipIf(process.platform !== 'linux')('errors and the data directory', (
       await locks.release(cluster, members, RUN_A);
       await Promise.all([transport.close(), writer.value.close()]);
     });
-    const claim = { cluster, members, run: RUN_A, by: 'alice', needMs: 1, findEndedRun: () => Promise.resolve(null) };
+    const claim = { cluster, members, run: RUN_A, by: 'alice', needMs: 1, findEndedRun: () => null };
     expect(await locks.acquire(claim)).toMatchObject({ kind: 'held' });
     expect((await query('status --data elsewhere')).stdout).toContain('"held-elsewhere"');
     expect((await query('status --data own')).stdout).not.toContain('"held-elsewhere"');

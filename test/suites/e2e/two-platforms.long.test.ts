@@ -48,7 +48,7 @@ describe.skipIf(process.platform !== 'linux')('Slack and Discord at once', () =>
     await Promise.all([both.on.slack.click('ben', 'Approve'), both.on.discord.click('ben', 'Approve')]);
     await both.recorder.untilHandled(before + 2);
     await both.service.lockstep.outboxIdle();
-    const [run] = await both.service.lockstep.store.listRuns({});
+    const [run] = both.service.lockstep.store.listRuns({});
     const approvals = run?.approvals ?? [];
     expect(approvals).toHaveLength(1);
     expect(run?.state).toBe('succeeded');
@@ -75,8 +75,8 @@ describe.skipIf(process.platform !== 'linux')('Slack and Discord at once', () =>
     slack.command(SLACK.ada, SLACK.channel, 'recover rehearsal');
     await recorder.untilHandled(before + 1);
     await slack.until(() => slack.messages(SLACK.channel).some(({ text }) => text.includes('approval needed')));
-    expect((await service.lockstep.store.listRuns({}))[0]?.state).toBe('awaiting-approval');
+    expect(service.lockstep.store.listRuns({})[0]?.state).toBe('awaiting-approval');
     // The Discord cards stay in the outbox until Discord is reachable again.
-    expect(await service.lockstep.store.pendingCards()).toBeGreaterThan(0);
+    expect(service.lockstep.store.pendingCards()).toBeGreaterThan(0);
   });
 });

@@ -159,7 +159,7 @@ export async function playJourney(
     const team = new Team(chat, runOn);
     await journey.play(team);
 
-    const runs = (await chat.lockstep.deps.store.listRuns({ limit: 20 })).toReversed();
+    const runs = chat.lockstep.deps.store.listRuns({ limit: 20 }).toReversed();
     expect(runs.map(({ strategy, state }) => (state === 'succeeded' ? strategy : `${strategy} ${state}`))).toEqual(
       journey.runs,
     );

@@ -9,7 +9,7 @@ export async function deliverCards(
   chat: ChatPort,
   now: number,
 ): Promise<void> {
-  for (const card of await store.dueCards(now)) {
+  for (const card of store.dueCards(now)) {
     const rendered = await present.render(card.subject, card.address.platform);
     if (rendered === null) continue;
     const address = { ...card.address, thread: await resolveThread(store, card) };
@@ -23,7 +23,7 @@ export async function deliverCards(
 }
 
 async function resolveThread(store: Store, card: Card): Promise<string | null> {
-  const parent = card.parent === null ? null : await store.findCard(card.parent);
+  const parent = card.parent === null ? null : store.findCard(card.parent);
   if (parent === null) return card.address.thread;
   return (await resolveThread(store, parent)) ?? parent.externalId;
 }

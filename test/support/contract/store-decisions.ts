@@ -25,45 +25,48 @@ export function decisionContract(get: () => Store): void {
       tokenHash: TOKEN,
     });
   const texts = async (): Promise<readonly string[]> =>
-    (await get().listTimeline({ run: RUN_A })).map((entry) => entry.text).slice(1);
+    get()
+      .listTimeline({ run: RUN_A })
+      .map((entry) => entry.text)
+      .slice(1);
 
   test('approves a run with its single required approval, records it and consumes the button token', async () => {
     await get().draftRun(aDraft());
     const decided = await click('console:bob');
     expect(decided.kind).toBe('decided');
     expect(decided.run).toMatchObject({ state: 'approved', approvals: [anApproval('console:bob')], endedAt: null });
-    expect((await get().findAction(TOKEN))?.consumedAt).toBe(T0 + 1000);
+    expect(get().findAction(TOKEN)?.consumedAt).toBe(T0 + 1000);
     expect(await texts()).toEqual(['approve console:bob']);
-    expect((await get().findCard(`card-of-${RUN_A}`))?.revision).toBe(2);
+    expect(get().findCard(`card-of-${RUN_A}`)?.revision).toBe(2);
   });
 
   test('accepts only one of two simultaneous clicks', async () => {
     await get().draftRun(aDraft());
     const results = await Promise.all([click('console:bob'), click('slack:U1')]);
     expect(results.map((result) => result.kind).sort()).toEqual(['decided', 'not-pending']);
-    expect((await get().findRun(RUN_A))?.approvals).toHaveLength(1);
+    expect(get().findRun(RUN_A)?.approvals).toHaveLength(1);
     expect(await texts()).toHaveLength(1);
   });
 
   test('requires two approvals to come from different users and keeps the token valid until the second', async () => {
     await get().draftRun(aDraft());
     expect((await click('console:bob', { required: 2 })).kind).toBe('recorded');
-    expect((await get().findAction(TOKEN))?.consumedAt).toBeNull();
+    expect(get().findAction(TOKEN)?.consumedAt).toBeNull();
     expect((await click('console:bob', { required: 2 })).kind).toBe('already-by-you');
-    expect((await get().findRun(RUN_A))?.state).toBe('awaiting-approval');
+    expect(get().findRun(RUN_A)?.state).toBe('awaiting-approval');
     const decided = await click('slack:U1', { required: 2, at: T0 + 2000 });
     expect(decided).toMatchObject({ kind: 'decided', run: { state: 'approved' } });
     expect(decided.run.approvals.map((record) => record.by)).toEqual(['console:bob', 'slack:U1']);
-    expect((await get().findAction(TOKEN))?.consumedAt).toBe(T0 + 2000);
+    expect(get().findAction(TOKEN)?.consumedAt).toBe(T0 + 2000);
     expect(await texts()).toEqual(['approve console:bob', 'approve slack:U1']);
   });
 
   test('increments the card revision when an approval is recorded, but not for a duplicate', async () => {
     await get().draftRun(aDraft());
     await click('console:bob', { required: 2 });
-    expect((await get().findCard(`card-of-${RUN_A}`))?.revision).toBe(2);
+    expect(get().findCard(`card-of-${RUN_A}`)?.revision).toBe(2);
     await click('console:bob', { required: 2 });
-    expect((await get().findCard(`card-of-${RUN_A}`))?.revision).toBe(2);
+    expect(get().findCard(`card-of-${RUN_A}`)?.revision).toBe(2);
   });
 
   test('rejects a run on a single rejection and stores the reason, even if that user approved earlier', async () => {
@@ -75,7 +78,7 @@ export function decisionContract(get: () => Store): void {
       run: { state: 'rejected', explanation: [{ code: 'reason', text: 'not now' }], endedAt: T0 + 1000 },
     });
     expect((await click('slack:U1')).kind).toBe('not-pending');
-    expect(await get().findActiveRun(aRun().cluster)).toBeNull();
+    expect(get().findActiveRun(aRun().cluster)).toBeNull();
   });
 
   test('expires the run on a click at exactly the expiry time', async () => {
@@ -86,7 +89,7 @@ export function decisionContract(get: () => Store): void {
       run: { state: 'expired', approvals: [], endedAt: aRun().expiresAt },
     });
     expect((await click('console:bob')).kind).toBe('expired');
-    expect((await get().findAction(TOKEN))?.consumedAt).toBeNull();
+    expect(get().findAction(TOKEN)?.consumedAt).toBeNull();
     expect(await texts()).toEqual([expect.stringContaining('expired')]);
   });
 
@@ -102,10 +105,12 @@ export function decisionContract(get: () => Store): void {
     const expired = await get().expireRuns(aRun().expiresAt);
     expect(expired.map((run) => [run.id, run.state, run.endedAt])).toEqual([[RUN_A, 'expired', aRun().expiresAt]]);
     expect(await get().expireRuns(aRun().expiresAt)).toEqual([]);
-    const entries = (await get().listTimeline({ run: RUN_A })).filter(({ kind }) => kind === 'expired');
+    const entries = get()
+      .listTimeline({ run: RUN_A })
+      .filter(({ kind }) => kind === 'expired');
     expect(entries).toEqual([expect.objectContaining({ happenedAt: aRun().expiresAt, actor: 'lockstep' })]);
-    expect((await get().findCard(`card-of-${RUN_A}`))?.revision).toBe(2);
-    expect((await get().findCard(`card-of-${RUN_B}`))?.revision).toBe(1);
+    expect(get().findCard(`card-of-${RUN_A}`)?.revision).toBe(2);
+    expect(get().findCard(`card-of-${RUN_B}`)?.revision).toBe(1);
   });
 
   test('does not expire an approved run', async () => {
@@ -119,7 +124,7 @@ export function decisionContract(get: () => Store): void {
     await get().draftRun(aDraft(aRun({ id: RUN_B, cluster: OTHER })));
     const record = anApproval('console:bob');
     await get().decide({ run: RUN_B, record, required: 1, entries: [], tokenHash: TOKEN });
-    expect((await get().findAction(TOKEN))?.consumedAt).toBeNull();
-    expect(await get().findAction('nobody')).toBeNull();
+    expect(get().findAction(TOKEN)?.consumedAt).toBeNull();
+    expect(get().findAction('nobody')).toBeNull();
   });
 }

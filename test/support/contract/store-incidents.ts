@@ -33,20 +33,27 @@ export function anOpenRequest(changes: Partial<OpenIncidentRequest['incident']> 
 }
 
 export function incidentContract(get: () => Store): void {
-  const kinds = async (): Promise<readonly string[]> => (await get().listTimeline({})).map(({ kind }) => kind);
+  const kinds = async (): Promise<readonly string[]> =>
+    get()
+      .listTimeline({})
+      .map(({ kind }) => kind);
 
   test('stores a new incident with its timeline entry and its card', async () => {
     const { kind, incident } = await get().openIncident(anOpenRequest());
     expect({ kind, state: incident.state }).toEqual({ kind: 'opened', state: 'open' });
-    expect(await get().findIncident(INCIDENT_A)).toEqual(incident);
-    expect(await get().findOpenIncident(PROD)).toEqual(incident);
-    expect(await get().findOpenIncident(OTHER)).toBeNull();
-    expect((await get().listTimeline({ incident: INCIDENT_A })).map((entry) => entry.kind)).toEqual([
-      'incident-opened',
-    ]);
-    expect((await get().listCards({ kind: 'incident', incident: INCIDENT_A })).map(({ id }) => id)).toEqual([
-      `card-of-${INCIDENT_A}`,
-    ]);
+    expect(get().findIncident(INCIDENT_A)).toEqual(incident);
+    expect(get().findOpenIncident(PROD)).toEqual(incident);
+    expect(get().findOpenIncident(OTHER)).toBeNull();
+    expect(
+      get()
+        .listTimeline({ incident: INCIDENT_A })
+        .map((entry) => entry.kind),
+    ).toEqual(['incident-opened']);
+    expect(
+      get()
+        .listCards({ kind: 'incident', incident: INCIDENT_A })
+        .map(({ id }) => id),
+    ).toEqual([`card-of-${INCIDENT_A}`]);
   });
 
   test('joins the open incident of the cluster instead of opening a second one, with one card per channel', async () => {
@@ -55,10 +62,10 @@ export function incidentContract(get: () => Store): void {
     expect(again).toMatchObject({ kind: 'joined', incident: { id: INCIDENT_A, title: 'no member responds' } });
     const elsewhere = anOpenRequest({ id: INCIDENT_B });
     await get().openIncident({ ...elsewhere, card: { id: 'there', address: { ...ADDRESS, channel: 'there' } } });
-    const cards = await get().listCards({ kind: 'incident', incident: INCIDENT_A });
+    const cards = get().listCards({ kind: 'incident', incident: INCIDENT_A });
     expect(cards.map(({ id }) => id)).toEqual([`card-of-${INCIDENT_A}`, 'there']);
     expect(await kinds()).toEqual(['incident-opened']);
-    expect(await get().findIncident(INCIDENT_B)).toBeNull();
+    expect(get().findIncident(INCIDENT_B)).toBeNull();
   });
 
   test('opens only one incident for concurrent requests', async () => {
@@ -90,14 +97,14 @@ export function incidentContract(get: () => Store): void {
       change: { kind: 'resolve', summary: 'a cable' },
       attribution: BY_BOB,
     });
-    expect(await get().findIncident(INCIDENT_A)).toMatchObject({
+    expect(get().findIncident(INCIDENT_A)).toMatchObject({
       state: 'resolved',
       resolved: BY_BOB,
       summary: 'a cable',
     });
     expect(await kinds()).toEqual(['incident-opened', 'incident-acknowledged', 'incident-resolved']);
-    expect((await get().findCard(`card-of-${INCIDENT_A}`))?.revision).toBe(3);
-    expect(await get().findOpenIncident(PROD)).toBeNull();
+    expect(get().findCard(`card-of-${INCIDENT_A}`)?.revision).toBe(3);
+    expect(get().findOpenIncident(PROD)).toBeNull();
     await expect(
       get().changeIncident({ incident: INCIDENT_B, change: { kind: 'acknowledge' }, attribution: BY_BOB }),
     ).rejects.toThrow(INCIDENT_B);
@@ -127,8 +134,8 @@ export function incidentContract(get: () => Store): void {
       reopens: 1,
     };
     expect(down).toMatchObject({ kind: 'reopened', incident: expected });
-    expect(await get().findIncident(INCIDENT_A)).toEqual(down.incident);
-    expect((await get().listTimeline({})).at(-1)).toMatchObject({
+    expect(get().findIncident(INCIDENT_A)).toEqual(down.incident);
+    expect(get().listTimeline({}).at(-1)).toMatchObject({
       actor: 'lockstep',
       says: [{ code: 'incident-reopened', why: 'all members are crash-looping' }],
     });
@@ -153,7 +160,7 @@ export function incidentContract(get: () => Store): void {
     await get().openIncident(anOpenRequest({ origin }));
     const change = { kind: 'rename', title: 'm3 is down' } as const;
     await get().changeIncident({ incident: INCIDENT_A, change, attribution: BY_BOB });
-    expect(await get().findIncident(INCIDENT_A)).toMatchObject({ title });
+    expect(get().findIncident(INCIDENT_A)).toMatchObject({ title });
   });
 
   test('a run request that reopens an incident for a more severe problem raises its severity', async () => {
@@ -161,7 +168,7 @@ export function incidentContract(get: () => Store): void {
     await get().changeIncident({ incident: INCIDENT_A, change: { kind: 'mitigate', why: null }, attribution: BY_BOB });
     const problem = { severity: 'critical', title: 'no quorum' } as const;
     await get().openIncident(anOpenRequest({ id: INCIDENT_B, origin: 'recover', ...problem }));
-    expect(await get().findIncident(INCIDENT_A)).toMatchObject({ state: 'open', severity: 'critical' });
+    expect(get().findIncident(INCIDENT_A)).toMatchObject({ state: 'open', severity: 'critical' });
   });
 
   test('reopens the last incident within the grace period and opens a new one after it', async () => {
@@ -186,10 +193,18 @@ export function incidentContract(get: () => Store): void {
       attribution: late,
     });
     expect(held).toMatchObject({ kind: 'held', incident: { id: INCIDENT_A }, holder: { id: INCIDENT_B } });
-    expect((await get().listIncidents({})).map(({ id }) => id)).toEqual([INCIDENT_B, INCIDENT_A]);
-    expect((await get().listIncidents({ states: ['resolved'] })).map(({ id }) => id)).toEqual([INCIDENT_A]);
-    expect(await get().listIncidents({ cluster: OTHER })).toEqual([]);
-    expect(await get().listIncidents({ limit: 1 })).toHaveLength(1);
+    expect(
+      get()
+        .listIncidents({})
+        .map(({ id }) => id),
+    ).toEqual([INCIDENT_B, INCIDENT_A]);
+    expect(
+      get()
+        .listIncidents({ states: ['resolved'] })
+        .map(({ id }) => id),
+    ).toEqual([INCIDENT_A]);
+    expect(get().listIncidents({ cluster: OTHER })).toEqual([]);
+    expect(get().listIncidents({ limit: 1 })).toHaveLength(1);
   });
 
   test('links the entries that led up to an incident from its opening entry, without modifying them', async () => {
@@ -206,14 +221,14 @@ export function incidentContract(get: () => Store): void {
       T0 - 60_000,
     );
     await get().openIncident({ ...anOpenRequest(), because: { findings: ['stale-counter'], since: T0 - 60_000 } });
-    const all = await get().listTimeline({ incident: INCIDENT_A });
+    const all = get().listTimeline({ incident: INCIDENT_A });
     expect(all.slice(0, 2)).toEqual(leadUp);
     expect(all[2]).toMatchObject({ kind: 'incident-opened', includes: leadUp.map(({ sequence }) => sequence) });
     expect(all).toHaveLength(3);
-    expect(await get().listTimeline({ incident: INCIDENT_A, limit: 2 })).toEqual(all.slice(1));
-    expect(await get().listTimeline({ incident: INCIDENT_B })).toEqual([]);
-    expect((await get().listTimeline({})).slice(0, 4)).toEqual([...before, ...leadUp]);
-    expect(verifyChain(await get().listTimeline({}))).toMatchObject({ kind: 'intact', entries: 5 });
+    expect(get().listTimeline({ incident: INCIDENT_A, limit: 2 })).toEqual(all.slice(1));
+    expect(get().listTimeline({ incident: INCIDENT_B })).toEqual([]);
+    expect(get().listTimeline({}).slice(0, 4)).toEqual([...before, ...leadUp]);
+    expect(verifyChain(get().listTimeline({}))).toMatchObject({ kind: 'intact', entries: 5 });
   });
 
   test('links the entries that caused an incident to be reopened', async () => {
@@ -226,7 +241,7 @@ export function incidentContract(get: () => Store): void {
     const down = { kind: 'member-state', state: 'waiting', member: M1 } as const;
     const [recurrence] = await get().appendTimeline([anEntry('back', down)], BY_BOB.at + 1_000);
     await get().openIncident(anOpenRequest({ id: INCIDENT_B, opened: { at: BY_BOB.at + 2_000, by: 'lockstep' } }));
-    const all = await get().listTimeline({ incident: INCIDENT_A });
+    const all = get().listTimeline({ incident: INCIDENT_A });
     expect(all.at(-1)).toMatchObject({ kind: 'incident-reopened', includes: [recurrence?.sequence] });
     expect(all).toContainEqual(recurrence);
   });
@@ -234,22 +249,26 @@ export function incidentContract(get: () => Store): void {
   test('opens an incident with a drafted run, links the run and threads the run card under the incident card', async () => {
     const drafted = await get().draftRun(aDraft(aRun(), { incident: anOpenRequest() }));
     expect(drafted).toMatchObject({ ok: true, value: { incident: INCIDENT_A } });
-    expect((await get().findIncident(INCIDENT_A))?.runs).toEqual([RUN_A]);
-    expect((await get().findCard(`card-of-${RUN_A}`))?.parent).toBe(`card-of-${INCIDENT_A}`);
-    expect((await get().listTimeline({ run: RUN_A })).map(({ incident }) => incident)).toEqual([INCIDENT_A]);
+    expect(get().findIncident(INCIDENT_A)?.runs).toEqual([RUN_A]);
+    expect(get().findCard(`card-of-${RUN_A}`)?.parent).toBe(`card-of-${INCIDENT_A}`);
+    expect(
+      get()
+        .listTimeline({ run: RUN_A })
+        .map(({ incident }) => incident),
+    ).toEqual([INCIDENT_A]);
   });
 
   test('opens no incident when the draft is refused', async () => {
     await get().draftRun(aDraft());
     await get().draftRun(aDraft(aRun({ id: 'rbbbbbb' as never }), { incident: anOpenRequest() }));
-    expect(await get().listIncidents({})).toEqual([]);
+    expect(get().listIncidents({})).toEqual([]);
   });
 
   test('marks the incident as mitigated in the same commit in which its run succeeds', async () => {
     await get().draftRun(aDraft(aRun({ state: 'running' }), { incident: anOpenRequest() }));
     const change = { run: RUN_A, at: T0 + 9, explanation: null, entries: [anEntry('done', { run: RUN_A })] };
     await get().changeState({ ...change, from: ['running'], to: 'succeeded', mitigates: 'in step' });
-    expect(await get().findIncident(INCIDENT_A)).toMatchObject({
+    expect(get().findIncident(INCIDENT_A)).toMatchObject({
       state: 'mitigated',
       mitigated: { at: T0 + 9, by: 'lockstep' },
     });
@@ -267,16 +286,26 @@ export function incidentContract(get: () => Store): void {
     };
     const change = { run: RUN_A, at: T0 + 9, explanation: null, entries: [anEntry('done')] };
     await get().changeState({ ...change, from: ['paused'], to: 'aborted', undoes });
-    expect((await get().findRun('rsucces' as never))?.state).toBe('succeeded');
+    expect(get().findRun('rsucces' as never)?.state).toBe('succeeded');
     await get().changeState({ ...change, from: ['running'], to: 'succeeded', undoes });
-    expect(await get().findRun('rsucces' as never)).toMatchObject({
+    expect(get().findRun('rsucces' as never)).toMatchObject({
       state: 'rolled-back',
       explanation: textExplanation('undone'),
     });
-    expect((await get().listTimeline({})).slice(-2).map(({ text }) => text)).toEqual(['it is rolled back', 'done']);
+    expect(
+      get()
+        .listTimeline({})
+        .slice(-2)
+        .map(({ text }) => text),
+    ).toEqual(['it is rolled back', 'done']);
     await get().draftRun(aDraft(aRun({ id: 'rbbbbbb' as never, state: 'running' })));
     await get().changeState({ ...change, run: 'rbbbbbb' as never, from: ['running'], to: 'succeeded', undoes });
-    expect((await get().listTimeline({})).slice(-1).map(({ text }) => text)).toEqual(['done']);
+    expect(
+      get()
+        .listTimeline({})
+        .slice(-1)
+        .map(({ text }) => text),
+    ).toEqual(['done']);
   });
 
   test('assigns cluster entries to the open incident and run entries to the incident of the run', async () => {
@@ -289,12 +318,14 @@ export function incidentContract(get: () => Store): void {
       attribution: BY_BOB,
     });
     await get().appendTimeline([anEntry('after'), anEntry('of the run', { run: RUN_A })], T0);
-    const texts = (await get().listTimeline({ incident: INCIDENT_A })).map(({ text }) => text);
+    const texts = get()
+      .listTimeline({ incident: INCIDENT_A })
+      .map(({ text }) => text);
     expect(texts).toEqual(expect.arrayContaining(['while', 'of the run']));
     expect(texts).not.toEqual(expect.arrayContaining(['before']));
     expect(texts).not.toEqual(expect.arrayContaining(['after']));
     expect(texts).not.toEqual(expect.arrayContaining(['elsewhere']));
-    expect(verifyChain(await get().listTimeline({}))).toMatchObject({ kind: 'intact' });
+    expect(verifyChain(get().listTimeline({}))).toMatchObject({ kind: 'intact' });
   });
 
   test('round-trips the optional fields of an entry and includes them in the hash chain', async () => {
@@ -312,7 +343,7 @@ export function incidentContract(get: () => Store): void {
     );
     expect(first).toMatchObject({ ...extras, author: 'e\ufffdve', members: ['m1', 'm2'] });
     expect(Object.keys(second ?? {})).not.toContain('since');
-    const all = await get().listTimeline({});
+    const all = get().listTimeline({});
     expect(all).toEqual([first, second]);
     expect(verifyChain(all)).toMatchObject({ kind: 'intact' });
     expect(verifyChain(all.map((entry) => ({ ...entry, since: 1 })))).toMatchObject({ kind: 'broken', sequence: 1 });
@@ -323,7 +354,7 @@ export function incidentContract(get: () => Store): void {
     await get().addCard(aCard('second'));
     await get().recordDelivery({ card: 'second', revision: 1, externalId: 'msg-7' });
     const location = { platform: 'console', channel: 'here', externalId: 'msg-7' } as const;
-    expect(await get().findCardAt(location)).toMatchObject({ id: 'second', subject: { kind: 'run', run: RUN_A } });
-    expect(await get().findCardAt({ ...location, channel: 'there' })).toBeNull();
+    expect(get().findCardAt(location)).toMatchObject({ id: 'second', subject: { kind: 'run', run: RUN_A } });
+    expect(get().findCardAt({ ...location, channel: 'there' })).toBeNull();
   });
 }

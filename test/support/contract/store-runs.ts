@@ -53,27 +53,35 @@ export function runContract(get: () => Store): void {
   test('stores a drafted run unchanged', async () => {
     const run = aRun({ reason: 'because \u{1f680} "x"', approvals: [] });
     expect(await get().draftRun(aDraft(run))).toEqual({ ok: true, value: run });
-    expect(await get().findRun(RUN_A)).toEqual(run);
-    expect(await get().findActiveRun(PROD)).toEqual(run);
-    expect(await get().findActiveRun(OTHER)).toBeNull();
-    expect(await get().findRun(RUN_B)).toBeNull();
+    expect(get().findRun(RUN_A)).toEqual(run);
+    expect(get().findActiveRun(PROD)).toEqual(run);
+    expect(get().findActiveRun(OTHER)).toBeNull();
+    expect(get().findRun(RUN_B)).toBeNull();
   });
 
   test('stores the timeline entries, button actions and cards of a draft', async () => {
     await get().draftRun(aDraft());
-    expect((await get().listTimeline({ run: RUN_A })).map((entry) => entry.kind)).toEqual(['plan-drafted']);
-    expect(await get().findAction(`token-of-${RUN_A}`)).toEqual({ ...anAction(`token-of-${RUN_A}`), consumedAt: null });
-    expect((await get().dueCards(T0)).map((card) => card.id)).toEqual([`card-of-${RUN_A}`]);
+    expect(
+      get()
+        .listTimeline({ run: RUN_A })
+        .map((entry) => entry.kind),
+    ).toEqual(['plan-drafted']);
+    expect(get().findAction(`token-of-${RUN_A}`)).toEqual({ ...anAction(`token-of-${RUN_A}`), consumedAt: null });
+    expect(
+      get()
+        .dueCards(T0)
+        .map((card) => card.id),
+    ).toEqual([`card-of-${RUN_A}`]);
   });
 
   test('refuses a second run on a cluster, returns the active run and stores nothing', async () => {
     await get().draftRun(aDraft());
     const refused = await get().draftRun(aDraft(aRun({ id: RUN_B })));
     expect(refused).toEqual({ ok: false, error: aRun() });
-    expect(await get().findRun(RUN_B)).toBeNull();
-    expect(await get().findAction(`token-of-${RUN_B}`)).toBeNull();
-    expect(await get().findCard(`card-of-${RUN_B}`)).toBeNull();
-    expect(await get().listTimeline({ run: RUN_B })).toEqual([]);
+    expect(get().findRun(RUN_B)).toBeNull();
+    expect(get().findAction(`token-of-${RUN_B}`)).toBeNull();
+    expect(get().findCard(`card-of-${RUN_B}`)).toBeNull();
+    expect(get().listTimeline({ run: RUN_B })).toEqual([]);
   });
 
   test('accepts only one of two simultaneous drafts', async () => {
@@ -92,16 +100,19 @@ export function runContract(get: () => Store): void {
   test('rolls back a draft that fails partway through', async () => {
     const broken = aDraft(aRun(), { actions: [anAction('same'), anAction('same')] });
     await expect(get().draftRun(broken)).rejects.toThrow();
-    expect(await get().findRun(RUN_A)).toBeNull();
-    expect(await get().timelineHead()).toBeNull();
-    expect(await get().pendingCards()).toBe(0);
+    expect(get().findRun(RUN_A)).toBeNull();
+    expect(get().timelineHead()).toBeNull();
+    expect(get().pendingCards()).toBe(0);
   });
 
   test('lists runs newest first and filters them by cluster, state and limit', async () => {
     await get().draftRun(aDraft(aRun({ id: RUN_A, createdAt: T0 })));
     await get().draftRun(aDraft(aRun({ id: RUN_B, cluster: OTHER, createdAt: T0 + 1 })));
     await get().changeState(aStateChange({ from: ['awaiting-approval'], to: 'rejected' }));
-    const ids = async (query: Parameters<Store['listRuns']>[0]) => (await get().listRuns(query)).map((run) => run.id);
+    const ids = async (query: Parameters<Store['listRuns']>[0]) =>
+      get()
+        .listRuns(query)
+        .map((run) => run.id);
     expect(await ids({})).toEqual([RUN_B, RUN_A]);
     expect(await ids({ limit: 1 })).toEqual([RUN_B]);
     expect(await ids({ cluster: PROD })).toEqual([RUN_A]);
@@ -113,24 +124,24 @@ export function runContract(get: () => Store): void {
 
   test('refuses a state change if the run is not in one of the expected states, and changes nothing', async () => {
     await get().draftRun(aDraft());
-    const head = await get().timelineHead();
+    const head = get().timelineHead();
     const refused = await get().changeState(aStateChange({ entries: [anEntry('no')] }));
     expect(refused).toEqual({ ok: false, error: aRun() });
-    expect(await get().findRun(RUN_A)).toEqual(aRun());
-    expect(await get().timelineHead()).toEqual(head);
+    expect(get().findRun(RUN_A)).toEqual(aRun());
+    expect(get().timelineHead()).toEqual(head);
   });
 
   test('throws on a transition that the state machine does not allow, and changes nothing', async () => {
     await get().draftRun(aDraft());
     const wrong = aStateChange({ from: ['awaiting-approval'], to: 'succeeded', entries: [anEntry('no')] });
     await expect(get().changeState(wrong)).rejects.toThrow('awaiting-approval');
-    expect((await get().findRun(RUN_A))?.state).toBe('awaiting-approval');
-    expect(await get().listTimeline({})).toHaveLength(1);
+    expect(get().findRun(RUN_A)?.state).toBe('awaiting-approval');
+    expect(get().listTimeline({})).toHaveLength(1);
   });
 
   test('updates the timestamps, explanation and resume count as a run starts, pauses, resumes and ends', async () => {
     await start(get());
-    expect(await get().findRun(RUN_A)).toMatchObject({ state: 'running', startedAt: T0 + 5000, endedAt: null });
+    expect(get().findRun(RUN_A)).toMatchObject({ state: 'running', startedAt: T0 + 5000, endedAt: null });
     const pause = aStateChange({
       from: ['running'],
       to: 'paused',
@@ -142,27 +153,27 @@ export function runContract(get: () => Store): void {
       ok: true,
       value: { explanation: textExplanation('Look.'), endedAt: null },
     });
-    expect((await get().findAction('t'))?.run).toBe(RUN_A);
+    expect(get().findAction('t')?.run).toBe(RUN_A);
     const resumed = await get().changeState(aStateChange({ from: ['paused'], at: T0 + 7000, countResume: true }));
     expect(resumed).toMatchObject({ ok: true, value: { startedAt: T0 + 5000, explanation: null, resumes: 1 } });
     await get().changeState(aStateChange({ from: ['running'], to: 'succeeded', at: T0 + 8000 }));
-    expect(await get().findRun(RUN_A)).toMatchObject({ state: 'succeeded', endedAt: T0 + 8000 });
+    expect(get().findRun(RUN_A)).toMatchObject({ state: 'succeeded', endedAt: T0 + 8000 });
     await get().changeState(aStateChange({ from: ['succeeded'], to: 'rolled-back', at: T0 + 9000 }));
-    expect(await get().findRun(RUN_A)).toMatchObject({ state: 'rolled-back', endedAt: T0 + 8000 });
+    expect(get().findRun(RUN_A)).toMatchObject({ state: 'rolled-back', endedAt: T0 + 8000 });
   });
 
   test("increments the revision of only the run's own cards on every change", async () => {
     await start(get());
     await get().draftRun(aDraft(aRun({ id: RUN_B, cluster: OTHER })));
     await get().addCard(aCard('second'));
-    const before = await get().listCards({ kind: 'run', run: RUN_A });
+    const before = get().listCards({ kind: 'run', run: RUN_A });
     await get().recordIntent(INTENT);
     await get().recordOutcome(aStepOutcome({}));
     await get().requestAbort({ run: RUN_A, by: 'console:bob', at: T0, entries: [] });
     await get().changeState(aStateChange({ from: ['running'], to: 'aborted' }));
-    const after = await get().listCards({ kind: 'run', run: RUN_A });
+    const after = get().listCards({ kind: 'run', run: RUN_A });
     expect(after.map((card) => card.revision)).toEqual(before.map((card) => card.revision + 4));
-    expect((await get().findCard(`card-of-${RUN_B}`))?.revision).toBe(1);
+    expect(get().findCard(`card-of-${RUN_B}`)?.revision).toBe(1);
   });
 
   test('marks one step on one member as started and counts the attempt when an intent is recorded', async () => {
@@ -177,7 +188,11 @@ export function runContract(get: () => Store): void {
       endedAt: null,
     });
     expect(run.value.steps[1]).toMatchObject({ member: M2, state: 'pending', attempts: 0 });
-    expect((await get().listTimeline({ run: RUN_A })).map((entry) => entry.text)).toContain('starts');
+    expect(
+      get()
+        .listTimeline({ run: RUN_A })
+        .map((entry) => entry.text),
+    ).toContain('starts');
   });
 
   test('stores the outcome of a step and clears it on a new intent', async () => {
@@ -209,24 +224,24 @@ export function runContract(get: () => Store): void {
       output: 'ok\n',
       attempts: 2,
     });
-    expect(await get().findRun(RUN_A)).toEqual(done);
+    expect(get().findRun(RUN_A)).toEqual(done);
   });
 
   test('remembers who manually marked a step as done until the step is sent again', async () => {
     await start(get());
     await get().recordIntent(INTENT);
     await get().recordOutcome(aStepOutcome({ takenBy: 'bob' }));
-    expect((await get().findRun(RUN_A))?.steps[0]).toMatchObject({ state: 'done', takenBy: 'bob' });
+    expect(get().findRun(RUN_A)?.steps[0]).toMatchObject({ state: 'done', takenBy: 'bob' });
     await get().recordIntent({ ...INTENT, at: T0 + 8000 });
     await get().recordOutcome(aStepOutcome({ at: T0 + 9000 }));
-    expect((await get().findRun(RUN_A))?.steps[0]).not.toHaveProperty('takenBy');
+    expect(get().findRun(RUN_A)?.steps[0]).not.toHaveProperty('takenBy');
   });
 
   test('treats an accepted run as ended and allows it to be rolled back', async () => {
     await start(get());
     await get().changeState(aStateChange({ from: ['running'], to: 'accepted', at: T0 + 8000 }));
-    expect(await get().findRun(RUN_A)).toMatchObject({ state: 'accepted', endedAt: T0 + 8000 });
-    expect(await get().findActiveRun(PROD)).toBeNull();
+    expect(get().findRun(RUN_A)).toMatchObject({ state: 'accepted', endedAt: T0 + 8000 });
+    expect(get().findActiveRun(PROD)).toBeNull();
     expect((await get().changeState(aStateChange({ from: ['accepted'], to: 'rolled-back' }))).ok).toBe(true);
   });
 
@@ -244,8 +259,12 @@ export function runContract(get: () => Store): void {
     const aborting = await get().requestAbort({ run: RUN_A, by: 'console:bob', at: T0 + 5500, entries: [] });
     const refused = await get().recordIntent({ ...INTENT, entries: [anEntry('starts', { run: RUN_A })] });
     expect(refused).toEqual({ ok: false, error: aborting });
-    expect(await get().findRun(RUN_A)).toEqual(aborting);
-    expect((await get().listTimeline({ run: RUN_A })).map((entry) => entry.text)).not.toContain('starts');
+    expect(get().findRun(RUN_A)).toEqual(aborting);
+    expect(
+      get()
+        .listTimeline({ run: RUN_A })
+        .map((entry) => entry.text),
+    ).not.toContain('starts');
   });
 
   test('keeps the first user who requested an abort and ignores requests for a run that has ended', async () => {
@@ -254,7 +273,9 @@ export function runContract(get: () => Store): void {
       get().requestAbort({ run: RUN_A, by, at: T0 + 6000, entries: [anEntry(`abort ${by}`)] });
     expect((await abortAs('console:bob')).abortRequestedBy).toBe('console:bob');
     expect((await abortAs('console:eve')).abortRequestedBy).toBe('console:bob');
-    const texts = (await get().listTimeline({})).map((entry) => entry.text);
+    const texts = get()
+      .listTimeline({})
+      .map((entry) => entry.text);
     expect(texts.filter((text) => text.startsWith('abort'))).toEqual(['abort console:bob']);
     await get().draftRun(aDraft(aRun({ id: RUN_B, cluster: OTHER })));
     await get().changeState(aStateChange({ run: RUN_B, from: ['awaiting-approval'], to: 'rejected' }));

@@ -8,41 +8,43 @@ const DAY_MS = 86_400_000;
 
 export function timelineContract(get: () => Store): void {
   test('numbers entries from 1 without gaps and chains them by hash', async () => {
-    expect(await get().timelineHead()).toBeNull();
+    expect(get().timelineHead()).toBeNull();
     const first = await get().appendTimeline([anEntry('one'), anEntry('two')], T0 + 5);
     const second = await get().appendTimeline([anEntry('three', { evidence: 'x\u0000y\n', member: M1 })], T0 + 6);
     const all = [...first, ...second];
     expect(all.map((entry) => entry.sequence)).toEqual([1, 2, 3]);
     expect(all[0]).toMatchObject({ previousHash: GENESIS_HASH, happenedAt: T0, recordedAt: T0 + 5, text: 'one' });
     expect(verifyChain(all)).toEqual({ kind: 'intact', entries: 3, head: all[2]!.hash });
-    expect(await get().listTimeline({})).toEqual(all);
-    expect(await get().timelineHead()).toEqual({ sequence: 3, hash: all[2]!.hash });
-    expect(await get().findTimelineEntry(2)).toEqual(all[1]);
-    expect(await get().findTimelineEntry(4)).toBeNull();
+    expect(get().listTimeline({})).toEqual(all);
+    expect(get().timelineHead()).toEqual({ sequence: 3, hash: all[2]!.hash });
+    expect(get().findTimelineEntry(2)).toEqual(all[1]);
+    expect(get().findTimelineEntry(4)).toBeNull();
   });
 
   test('adds the entries of a drafted run to the same chain as appended entries', async () => {
     await get().appendTimeline([anEntry('before')], T0);
     await get().draftRun(aDraft());
     await get().appendTimeline([anEntry('after')], T0);
-    expect(verifyChain(await get().listTimeline({}))).toMatchObject({ kind: 'intact', entries: 3 });
+    expect(verifyChain(get().listTimeline({}))).toMatchObject({ kind: 'intact', entries: 3 });
   });
 
   test('keeps the chain valid when text contains lone surrogates', async () => {
     await get().appendTimeline([anEntry('half \ud800 a pair', { evidence: '\udc00' }), anEntry('next')], T0);
-    expect(verifyChain(await get().listTimeline({}))).toMatchObject({ kind: 'intact', entries: 2 });
+    expect(verifyChain(get().listTimeline({}))).toMatchObject({ kind: 'intact', entries: 2 });
   });
 
   test('does nothing when an empty list is appended', async () => {
     expect(await get().appendTimeline([], T0)).toEqual([]);
-    expect(await get().timelineHead()).toBeNull();
+    expect(get().timelineHead()).toBeNull();
   });
 
   test('lists entries oldest first, filters them by cluster and run, and keeps the newest when limited', async () => {
     await get().appendTimeline([anEntry('a'), anEntry('b', { cluster: OTHER }), anEntry('c', { run: RUN_A })], T0);
     await get().appendTimeline([anEntry('d', { cluster: null })], T0);
     const texts = async (query: Parameters<Store['listTimeline']>[0]) =>
-      (await get().listTimeline(query)).map((entry) => entry.text);
+      get()
+        .listTimeline(query)
+        .map((entry) => entry.text);
     expect(await texts({ cluster: PROD })).toEqual(['a', 'c']);
     expect(await texts({ run: RUN_A })).toEqual(['c']);
     expect(await texts({ cluster: OTHER, run: RUN_A })).toEqual([]);
@@ -52,7 +54,7 @@ export function timelineContract(get: () => Store): void {
     expect(await texts({ until: 3, limit: 2 })).toEqual(['b', 'c']);
     expect(await texts({ kind: 'member-state' })).toEqual([]);
     const counts = [{}, { cluster: PROD }, { cluster: null }, { run: RUN_A }, { cluster: PROD, until: 2 }];
-    expect(await Promise.all(counts.map((query) => get().countTimeline(query)))).toEqual([4, 2, 1, 1, 1]);
+    expect(counts.map((query) => get().countTimeline(query))).toEqual([4, 2, 1, 1, 1]);
   });
 
   test('allows a delivery ID to be claimed only once within a day', async () => {
@@ -68,10 +70,10 @@ export function timelineContract(get: () => Store): void {
   });
 
   test('stores metadata by key', async () => {
-    expect(await get().getMeta('installation')).toBeNull();
+    expect(get().getMeta('installation')).toBeNull();
     await get().setMeta('installation', 'one');
     await get().setMeta('installation', 'two');
-    expect(await get().getMeta('installation')).toBe('two');
+    expect(get().getMeta('installation')).toBe('two');
   });
 
   test('can be closed twice', async () => {

@@ -73,7 +73,7 @@ export async function recoverAcross(
     expect(listRecordedData(card).at(-1)).toMatchObject({ kind: 'run', state: 'succeeded' });
     expect(both.on[card.address.platform === 'slack' ? 'slack' : 'discord'].visible(card)).toContain('recovered');
   }
-  const run = await both.service.lockstep.store.listRuns({ limit: 1 });
+  const run = both.service.lockstep.store.listRuns({ limit: 1 });
   // An approval is recorded under the first of the person's linked accounts.
   expect(run[0]?.approvals.map(({ by }) => by)).toEqual([`slack:${SLACK.ben}`]);
   // Both threads must contain the same progress messages.

@@ -126,7 +126,7 @@ export async function createEngineFixture(options: EngineFixtureOptions = {}): P
     leaseClient: makeKillable(deps.leaseClient, state),
   });
   const runner = createRunner({ ...deps, ...killablePorts(processState) });
-  const run = async (): Promise<Run> => (await store.findRun(RUN))!;
+  const run = async (): Promise<Run> => store.findRun(RUN)!;
   return {
     world,
     locks,

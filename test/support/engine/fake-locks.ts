@@ -90,7 +90,7 @@ export function createFakeLocks(clock: Clock): FakeLocks {
           const finished = new Set<string>();
           for (const candidate of new Set(owners)) {
             const [by, id] = candidate.split(' ');
-            if (by === installation && id !== undefined && (await findEndedRun(id)) !== null) finished.add(candidate);
+            if (by === installation && id !== undefined && findEndedRun(id) !== null) finished.add(candidate);
           }
           return finished;
         }

@@ -4,13 +4,20 @@
  */
 export const NEVER = new Promise<never>(() => undefined);
 
+/** These are synchronous, so they cannot hang. */
+const STORE_READ = /^(?:find|list|count|getMeta|timelineHead|pendingCards)/;
+
 export function makeKillable<T extends object>(port: T, processState: { readonly isOver: boolean }): T {
   return new Proxy(port, {
     get(target, name, receiver) {
       const value: unknown = Reflect.get(target, name, receiver);
       if (typeof value !== 'function') return value;
-      return (...args: readonly unknown[]): unknown =>
-        processState.isOver ? NEVER : Reflect.apply(value, target, args);
+      return (...args: readonly unknown[]): unknown => {
+        if (!processState.isOver) return Reflect.apply(value, target, args);
+        // Without due cards, the killed process posts nothing more.
+        if (name === 'dueCards') return [];
+        return STORE_READ.test(String(name)) && 'timelineHead' in target ? Reflect.apply(value, target, args) : NEVER;
+      };
     },
   });
 }

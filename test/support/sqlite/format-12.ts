@@ -28,7 +28,7 @@ export function migrateMeta(
 /** Returns a store that can only read the migrated `meta` table. */
 export function openMigratedMeta(...stored: Parameters<typeof migrateMeta>) {
   const meta = migrateMeta(...stored);
-  return { getMeta: async (key: string) => meta[key] ?? null };
+  return { getMeta: (key: string) => meta[key] ?? null };
 }
 
 export interface PastHistoryOptions {

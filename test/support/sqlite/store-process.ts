@@ -122,7 +122,7 @@ if (mode === 'tear') {
   else if (mode === 'runs') await executeRunsForever(store);
   else {
     await store.appendTimeline([anEntry('touched')], T0);
-    emit({ kind: 'head', head: await store.timelineHead() });
+    emit({ kind: 'head', head: store.timelineHead() });
     await store.close();
   }
 }

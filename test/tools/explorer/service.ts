@@ -241,11 +241,11 @@ export function startService(simulation: Simulation, truth: Truth, { watchEveryS
       { on: true, mutedUntil: null, by: null },
       watch.cached,
     );
-    const run = await store.findActiveRun(cluster.name);
+    const run = store.findActiveRun(cluster.name);
     truth.checkMonitoring(
       cluster.members.map(({ name }) => name),
       run?.state ?? null,
-      await store.findOpenIncident(cluster.name),
+      store.findOpenIncident(cluster.name),
       watch.cached.state.notices
         .filter(({ level, state }) => level === 'alert' && state === 'pending')
         .map(toProblemKey),
@@ -317,7 +317,7 @@ export function startService(simulation: Simulation, truth: Truth, { watchEveryS
       cards.unshift(...answers.filter(({ data }) => data?.kind === 'run'));
       return answers;
     },
-    hasOpenRun: async () => (await store.findActiveRun(clusters[0].name)) !== null,
+    hasOpenRun: async () => store.findActiveRun(clusters[0].name) !== null,
     unconfigure(names: readonly string[]): void {
       clusters[0] = { ...clusters[0], members: clusters[0].members.filter(({ name }) => !names.includes(name)) };
     },

@@ -57,7 +57,7 @@ export class TimelineTruth {
 
   /** Checks the entries and incidents that were stored since the last call. */
   async check(store: Store): Promise<void> {
-    for (const entry of await store.listTimeline({ after: this.#checked })) {
+    for (const entry of store.listTimeline({ after: this.#checked })) {
       this.#checked = entry.sequence;
       // No story types `incident reopen`.
       demand(entry.kind !== 'incident-reopened' || isByLockstep(entry), 'false timeline', `${entry.actor} reopened`);
@@ -70,7 +70,7 @@ export class TimelineTruth {
         entry.text,
       );
     }
-    for (const incident of await store.listIncidents({})) {
+    for (const incident of store.listIncidents({})) {
       const before = this.#incidents.get(incident.id) ?? incident;
       if (incident.title !== before.title) await checkNewTitle(store, before, incident);
       this.#incidents.set(incident.id, incident);
@@ -80,7 +80,7 @@ export class TimelineTruth {
 
 /** Only an unresolved incident is renamed, and only after one of its own problems. */
 async function checkNewTitle(store, before, incident): Promise<void> {
-  const { problems } = await loadIncidentRecord(store, incident);
+  const { problems } = loadIncidentRecord(store, incident);
   const isOwn = problems.some(({ title, former }) => [title, former?.title].includes(incident.title));
   const wasResolved = before.state === 'resolved' && incident.reopens === before.reopens;
   demand(isOwn && !wasResolved, 'incident renamed', incident.title);

@@ -178,8 +178,7 @@ export async function openTeam(cleanup: Cleanup) {
   }
 
   /** Monitoring saves this state only after it has published everything about a probe. */
-  const isAlerting = async (): Promise<boolean> =>
-    (await findWatchState(lockstep.store, cluster.name)).badSince !== null;
+  const isAlerting = async (): Promise<boolean> => findWatchState(lockstep.store, cluster.name).badSince !== null;
 
   function setProbeInterval(watchEveryMs: number): void {
     clusters[0] = { ...cluster, watchEveryMs };
@@ -197,7 +196,7 @@ export async function openTeam(cleanup: Cleanup) {
     violations: () => [...slack.violations, ...discord.violations],
     /** Lets monitoring see the healthy cluster, and then plays a fault that takes full effect between two probes. */
     async breakCluster(fault: (actions: ScenarioActions) => void, hasTakenEffect: () => boolean): Promise<void> {
-      await until('the first probe', async () => (await loadRecord(lockstep.store, cluster.name)).members);
+      await until('the first probe', async () => loadRecord(lockstep.store, cluster.name).members);
       setProbeInterval(NEVER_MS);
       fault(actions);
       await until('the fault', hasTakenEffect);
@@ -205,7 +204,7 @@ export async function openTeam(cleanup: Cleanup) {
       await until('the alert', isAlerting);
     },
     async untilResolved(): Promise<void> {
-      await until('the resolution', async () => (await lockstep.store.findOpenIncident(cluster.name)) === null);
+      await until('the resolution', async () => lockstep.store.findOpenIncident(cluster.name) === null);
       await until('the all-clear', async () => !(await isAlerting()));
       await lockstep.outboxIdle();
     },

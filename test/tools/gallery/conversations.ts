@@ -101,7 +101,7 @@ export const LOST_QUORUM: Conversation = {
     await run('recover-quorum prod m2 m3', 'the rack was flooded', 'm2,m3');
     team.setFreeBytes('m1', freeBytes);
     await team.until('a probe during the pause', async () =>
-      (await team.lockstep.store.listTimeline({ kind: 'watch-said' })).some(({ finding }) => finding === 'daemon-down'),
+      team.lockstep.store.listTimeline({ kind: 'watch-said' }).some(({ finding }) => finding === 'daemon-down'),
     );
     await ada.press(/^Retry/);
     await run('remove prod m2', 'm2 is beyond repair', 'm2');
@@ -149,7 +149,7 @@ export async function playConversation(
     const requests: PlayedConversation['requests'][number][] = [];
     const run: Scene['run'] = async (command, reason, dead) => {
       await ada.request(command, reason);
-      const [requested] = await store.listRuns({ limit: 1 });
+      const [requested] = store.listRuns({ limit: 1 });
       requests.push({ run: requested?.id, reason, screens: team.read() });
       await ben.press(APPROVE_BUTTON, dead);
     };
@@ -157,7 +157,10 @@ export async function playConversation(
     await conversation.play({ team, ada, run, keepScreens: () => (midway = team.read()) });
     await team.untilResolved();
     const end = team.read();
-    const runs = (await store.listRuns({ limit: 10 })).toReversed().map((one) => `${one.strategy} ${one.state}`);
+    const runs = store
+      .listRuns({ limit: 10 })
+      .toReversed()
+      .map((one) => `${one.strategy} ${one.state}`);
     await afterward?.(team);
     return { requests, midway, end, runs, violations: team.violations() };
   } finally {

@@ -157,7 +157,7 @@ async function pausedRun(platform: ChatPlatform): Promise<readonly CardSample[]>
   if (run.state !== 'paused') throw new Error(`the run is ${run.state}`);
   const base = { group: RUNS, views: ['runMessage'], place: 'channel' } as const;
   const rendered = await stage.runCard();
-  const entries = await stage.store.listTimeline({ run: run.id });
+  const entries = stage.store.listTimeline({ run: run.id });
   const milestone = entries.findLast(({ kind }) => kind === 'run-paused' || kind === 'step-failed') ?? entries.at(-1);
   const detail = await stage.say('ada', `runs ${run.id}`, 'thread-of-the-run');
   return [
@@ -171,7 +171,7 @@ async function pausedRun(platform: ChatPlatform): Promise<readonly CardSample[]>
 }
 
 async function entrySamples(stage: Stage, sequence: number): Promise<readonly CardSample[]> {
-  const entry = await stage.store.findTimelineEntry(sequence);
+  const entry = stage.store.findTimelineEntry(sequence);
   if (entry === null) throw new Error('timeline entry not found');
   const base = { group: RUNS, place: 'thread' } as const;
   const view = { entry, run: await stage.newestRun(), impact: null, actions: [] };

@@ -181,7 +181,7 @@ export function createStage(options: StageOptions): Stage {
     return chat.said.slice(from);
   };
   const newestRun = async (): Promise<Run> => {
-    const [run] = await store.listRuns({ limit: 1 });
+    const [run] = store.listRuns({ limit: 1 });
     if (run === undefined) throw new Error('no run yet');
     return run;
   };

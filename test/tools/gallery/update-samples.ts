@@ -63,7 +63,7 @@ const RUNS: readonly (readonly [id: string, title: string, Scenario])[] = [
 /** Returns the run once it has ended or paused. */
 async function playRun({ size, play }: Scenario): Promise<Run> {
   const team = await openTeam({ name: 'prod', size, isMonitored: false });
-  const readRun = async (): Promise<Run> => (await team.store.listRuns({}))[0];
+  const readRun = async (): Promise<Run> => team.store.listRuns({})[0];
   try {
     play(team.sites.prod);
     await team.type('Ada', REQUEST);

@@ -179,7 +179,7 @@ async function readRun({ home }: MatrixBackend, run: RunId): Promise<Run> {
   const opened = openStore({ dataDir: home, command: 'matrix', clock, lockWaitMs: 10_000 });
   if (!opened.ok) throw new Error(opened.error.text);
   try {
-    const found = await opened.value.findRun(run);
+    const found = opened.value.findRun(run);
     if (found === null) throw new Error(`run ${run} not found`);
     return found;
   } finally {

@@ -33,7 +33,7 @@ const LONG_NOTE = 'Störung im Rechenzentrum: 電源が落ちた, проверя
 
 async function playRun(team: Team, request: string, decision: string, minutes: number): Promise<void> {
   await team.type('Ada', request);
-  const [run] = await team.store.listRuns({ limit: 1 });
+  const [run] = team.store.listRuns({ limit: 1 });
   await team.type('Ben', `${decision} ${run.id}`);
   await team.watch(minutes);
 }
@@ -80,7 +80,7 @@ export async function recordEpisode({ size, play }: Contents): Promise<Episode> 
   await play(team);
   const database = openDatabase(team.store.serialize());
   const tables = TABLES.map((table) => [table, database.prepare(`SELECT * FROM ${table}`).all() as Row[]] as const);
-  const entries = await team.store.listTimeline({});
+  const entries = team.store.listTimeline({});
   database.close();
   await team.close();
   return { entries, tables };
