@@ -7,7 +7,7 @@ import type { StateObservation } from '../domain/run/state-observation.ts';
 import type { Run, RunState } from '../domain/run/run.ts';
 import type { RunEvent } from '../domain/timeline/event-payloads.ts';
 import type { NewTimelineEntry, TimelineKind } from '../domain/timeline/timeline.ts';
-import type { StateChange, RolledBackRun } from '../ports/store.ts';
+import type { StateChange, Transaction } from '../ports/store.ts';
 import { formatRunEvents } from '../messages/runs/run.ts';
 import type { RunnerDeps } from './deps.ts';
 import { getPackaging } from '../domain/observation/packaging.ts';
@@ -26,12 +26,11 @@ interface RunTransition {
   readonly to: Exclude<RunState, 'running'>;
   readonly from: readonly RunState[];
   readonly explanation?: readonly RunEvent[] | null;
-  /** If set, the transition also marks the run's incident as mitigated, with this reason. */
-  readonly mitigates?: string | null;
-  /** The run that this run rolled back. It is marked `rolled-back` in the same commit. */
-  readonly undoes?: RolledBackRun | null;
   readonly entries: readonly NewTimelineEntry[];
 }
+
+/** Further writes for the commit of a transition. They are made only if the run's state changes. */
+type Alongside = (tx: Transaction) => void;
 
 interface TransitionResult {
   /** False if the run was not in any of the `from` states. */
@@ -46,8 +45,8 @@ export interface Journal {
   /** Builds a timeline entry. Its text is formatted now, so it keeps the wording of the time it was written. */
   entry(kind: TimelineKind, events: RunEvent | readonly RunEvent[], details?: EntryDetails): NewTimelineEntry;
   /** Reloads the run from the database. Parallel steps and abort requests also modify it. */
-  read(): Promise<Run>;
-  transition(change: RunTransition): Promise<TransitionResult>;
+  read(): Run;
+  transition(change: RunTransition, alongside?: Alongside): Promise<TransitionResult>;
   /**
    * Moves the run to `running`. Only the pre-start admission check may call this. A transition from `running` counts as
    * a resume after a crash.
@@ -71,8 +70,13 @@ export function createJournal(deps: RunnerDeps, run: Run): Journal {
     return latest;
   }
 
-  async function commit(change: Omit<StateChange, 'run' | 'at'>): Promise<TransitionResult> {
-    const changed = await store.changeState({ ...change, run: run.id, at: nowMs() });
+  async function commit(change: Omit<StateChange, 'run' | 'at'>, alongside?: Alongside): Promise<TransitionResult> {
+    const at = nowMs();
+    const changed = await store.transaction((tx) => {
+      const result = tx.changeState({ ...change, run: run.id, at });
+      if (result.ok) alongside?.(tx);
+      return result;
+    });
     deps.onChange();
     return { hasChanged: changed.ok, run: changed.ok ? changed.value : changed.error };
   }
@@ -95,20 +99,12 @@ export function createJournal(deps: RunnerDeps, run: Run): Journal {
         says: events,
       };
     },
-    async read() {
+    read() {
       const current = store.findRun(run.id);
       if (current === null) throw new Error(`run ${run.id} is not in the database`);
       return current;
     },
-    transition: ({ to, from, explanation = null, mitigates = null, undoes = null, entries }) =>
-      commit({
-        from,
-        to,
-        explanation,
-        entries,
-        ...(mitigates === null ? {} : { mitigates }),
-        ...(undoes === null ? {} : { undoes }),
-      }),
+    transition: ({ explanation = null, ...change }, alongside) => commit({ ...change, explanation }, alongside),
     enterRunning: ({ from, entries }) =>
       commit({ from: [from], to: 'running', explanation: null, entries, countResume: from === 'running' }),
     explainProgress: (explanation) => commit({ from: ['running'], to: 'running', explanation, entries: [] }),

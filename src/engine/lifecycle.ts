@@ -50,7 +50,7 @@ export async function executeRun(context: RunContext): Promise<Run> {
 /** Runs the remaining stages and then the verification. An abort request takes effect before the next stage starts. */
 async function executeStages(context: RunContext): Promise<RunOutcome> {
   for (;;) {
-    const run = await context.journal.read();
+    const run = context.journal.read();
     if (run.state !== 'running' || context.draining.aborted) return { kind: 'as-it-is', run };
     if (run.abortRequestedBy !== null) return { kind: 'aborted', run };
 
@@ -83,7 +83,7 @@ async function reviewIncompleteStage(
   stage: PlanStage,
   steps: readonly RunStep[],
 ): Promise<RunOutcome | null> {
-  const run = await context.journal.read();
+  const run = context.journal.read();
   if (run.abortRequestedBy !== null || !hasLease(context)) return null;
   const lost = await findLostLease(context, run, steps);
   if (lost !== null) return lost;

@@ -103,7 +103,7 @@ export function createRunner(deps: RunnerDeps): Runner {
   /** If the run is paused but its worker is still finishing, waits for the worker and reloads the run. */
   async function loadPaused(context: RunContext): Promise<Run> {
     for (;;) {
-      const run = await context.journal.read();
+      const run = context.journal.read();
       const working = active.get(run.id);
       if (run.state !== 'paused' || working === undefined || resuming.has(run.id)) return run;
       await working.catch(() => undefined);
@@ -130,7 +130,7 @@ export function createRunner(deps: RunnerDeps): Runner {
   async function startOne(id: RunId): Promise<Run> {
     const context = await loadRunContext(id);
     if ('state' in context) return context;
-    const found = await context.journal.read();
+    const found = context.journal.read();
     const isEarly = isStartInFuture(found, deps.clock.nowMs()) || isWaitingForUpgrade(context, found);
     if (found.state === 'approved' && found.abortRequestedBy === null && isEarly) {
       scheduleStart(context);
@@ -163,7 +163,7 @@ export function createRunner(deps: RunnerDeps): Runner {
   async function releaseOne(id: RunId): Promise<Run> {
     const context = await loadRunContext(id);
     if ('state' in context) return context;
-    const run = await context.journal.read();
+    const run = context.journal.read();
     if (!isEnded(run.state)) return run;
     const leftovers = await releaseMembers(context, run);
     if (leftovers.length === 0) return run;

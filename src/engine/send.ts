@@ -102,7 +102,7 @@ async function sendFile(
         reportedAt = clock.monotonicMs();
         notify(run.id, formatTransferProgress({ ...params, to: step.member, copiedBytes, totalBytes }));
       }
-      return !context.draining.aborted && (await context.journal.read()).abortRequestedBy === null;
+      return !context.draining.aborted && context.journal.read().abortRequestedBy === null;
     },
   });
   if (copied.ok) return send(context, run, step, extendCall(call, { ...runArguments, sha256: copied.value }));

@@ -85,6 +85,8 @@ function createWorker(deps: OutboxDeps, deliverPending: Round): Outbox {
   const startRounds = AsyncResource.bind(() => runRounds());
 
   async function runRounds(): Promise<void> {
+    // A kick can come from inside a transaction, which has ended once this continues.
+    await Promise.resolve();
     while (!stopping.signal.aborted) {
       isKicked = false;
       wake = new AbortController();

@@ -1,7 +1,7 @@
 /**
- * Port for Lockstep's database. Every method is a single atomic transaction, so a crash cannot leave an operation half
- * done. Mutations take the timeline entries that belong to them. Any change to a run also increments the revision of
- * its cards, which queues them in the outbox. Storage failures (disk full, corruption) throw a `StoreError`.
+ * Port for Lockstep's database. Reads are synchronous. Writes that belong together go into one `transaction`, and any
+ * other write is a transaction by itself, so a crash leaves nothing half done. Any change to a run also increments the
+ * revision of its cards, which queues them in the outbox. Storage failures (disk full, corruption) throw a `StoreError`.
  */
 import type { ClusterName, IncidentId, MemberName, RunId } from '../domain/common/ids.ts';
 import type { Problem } from '../domain/common/problem.ts';
@@ -162,24 +162,6 @@ export interface StateChange {
   readonly actions?: readonly Omit<ActionRecord, 'consumedAt'>[];
   /** Whether to increment the run's `resumes` counter. */
   readonly countResume?: boolean;
-  /** If set, the run's incident is marked as `mitigated` with this reason, provided that its state allows it. */
-  readonly mitigates?: string;
-  /**
-   * Another run that this run has rolled back. It becomes `rolled-back` in the same transaction if its state allows it,
-   * and is otherwise left untouched.
-   */
-  readonly undoes?: RolledBackRun;
-}
-
-export interface RolledBackRun {
-  readonly run: RunId;
-  readonly explanation: readonly RunEvent[];
-  readonly entries: readonly NewTimelineEntry[];
-}
-
-export interface MetaEntry {
-  readonly key: string;
-  readonly value: string;
 }
 
 export interface TimelineQuery {
@@ -270,9 +252,9 @@ export interface StoreReader {
   getMeta(key: string): string | null;
 }
 
-export interface Store extends StoreReader {
+export interface StoreWriter {
   /** Creates a run. If the cluster already has a run that has not ended, returns that run as the error. */
-  draftRun(draft: DraftRun): Promise<Result<Run, Run>>;
+  draftRun(draft: DraftRun): Result<Run, Run>;
   /**
    * Records an approval or a rejection. The run becomes `approved` once `required` different people have approved it.
    * It becomes `rejected` after one rejection, even from a user who approved earlier. If `record.at` is at or after
@@ -284,36 +266,30 @@ export interface Store extends StoreReader {
     readonly record: ApprovalRecord;
     readonly required: number;
     readonly entries: readonly NewTimelineEntry[];
-    /** These follow `entries` if the run becomes `approved`. */
-    readonly entriesIfApproved?: readonly NewTimelineEntry[];
     /**
      * The hash of the clicked button's token, which is consumed in the same transaction once the run is decided. Until
      * then, further approvers can click the same button.
      */
     readonly tokenHash: string | null;
-    /** A `meta` table entry that is stored in the same transaction, and only if the decision is recorded. */
-    readonly meta?: MetaEntry;
-  }): Promise<DecisionResult>;
+  }): DecisionResult;
   /**
    * Marks every pending run past its deadline as `expired`, appends an `expired` entry for each, and returns these
    * runs.
    */
-  expireRuns(now: number): Promise<readonly Run[]>;
+  expireRuns(now: number): readonly Run[];
   /**
    * Changes a run's state. If the run is in none of the `from` states, returns the unchanged run as the error. Throws
    * if the run state machine does not allow the transition.
    */
-  changeState(change: StateChange): Promise<Result<Run, Run>>;
+  changeState(change: StateChange): Result<Run, Run>;
   /**
    * Records the intent to execute a step: sets its state to `started` and increments its attempts. This must be durable
    * before anything is sent to the member. If an abort has been requested, returns the unchanged run as the error; the
    * check is in the same transaction, so an abort cannot slip in between. Throws if the run is not `running`.
    */
-  recordIntent(
-    change: Omit<StepChange, 'state' | 'exitCode' | 'note' | 'output' | 'takenBy'>,
-  ): Promise<Result<Run, Run>>;
+  recordIntent(change: Omit<StepChange, 'state' | 'exitCode' | 'note' | 'output' | 'takenBy'>): Result<Run, Run>;
   /** Records the outcome of a step. */
-  recordOutcome(change: StepChange): Promise<Run>;
+  recordOutcome(change: StepChange): Run;
   /**
    * Records the first abort request. A repeated request, or a request for a run that has ended, changes nothing and
    * appends no entries.
@@ -323,12 +299,12 @@ export interface Store extends StoreReader {
     readonly by: string;
     readonly at: number;
     readonly entries: readonly NewTimelineEntry[];
-  }): Promise<Run>;
+  }): Run;
   /**
    * Opens an incident, unless the cluster has an open incident to join or a recently resolved one to reopen. The
    * opening entry, written in the same transaction, lists the earlier entries that led up to the incident.
    */
-  openIncident(open: OpenIncidentRequest): Promise<OpenIncidentResult>;
+  openIncident(open: OpenIncidentRequest): OpenIncidentResult;
   /**
    * Applies a change, appends its timeline entry and increments the revision of the incident's cards, all in one
    * transaction. Throws for an unknown id.
@@ -337,46 +313,57 @@ export interface Store extends StoreReader {
     readonly incident: IncidentId;
     readonly change: IncidentChange;
     readonly attribution: Attribution;
-  }): Promise<IncidentChangeResult>;
+  }): IncidentChangeResult;
   /**
    * Appends entries to the timeline. An entry without an incident is assigned its run's incident, or else its cluster's
-   * open incident, in the same transaction. This applies to every method that takes entries. `meta` is stored in
-   * that transaction too.
+   * open incident, in the same transaction. This applies to every method that takes entries.
    */
-  appendTimeline(
-    entries: readonly NewTimelineEntry[],
-    recordedAt: number,
-    meta?: readonly MetaEntry[],
-  ): Promise<readonly TimelineEntry[]>;
+  appendTimeline(entries: readonly NewTimelineEntry[], recordedAt: number): readonly TimelineEntry[];
   /** Adds a card with revision 1, which is due immediately. An existing card with the same id is left unchanged. */
-  addCard(card: NewCard): Promise<Card>;
+  addCard(card: NewCard): Card;
   /** Records that the messages or files with these IDs repeat the text of these entries. Only `dueCards` lists them. */
-  addCopies(entries: readonly number[], address: Address, externalIds: readonly string[]): Promise<void>;
+  addCopies(entries: readonly number[], address: Address, externalIds: readonly string[]): void;
   /** Increments a card's revision without changing its run, for a button click that only re-renders the card. */
-  touchCard(id: string): Promise<void>;
+  touchCard(id: string): void;
   /**
    * Queues a card that was never posted, and the cards of its thread, even if they were dropped. With `address`, they
    * move there. A card that was posted is left unchanged.
    */
-  requeueCard(id: string, address?: Address): Promise<void>;
+  requeueCard(id: string, address?: Address): void;
   /** Records a successful delivery and resets `attempts` and `notBefore` to 0. Never lowers the delivered revision. */
-  recordDelivery(input: {
-    readonly card: string;
-    readonly revision: number;
-    readonly externalId: string;
-  }): Promise<void>;
+  recordDelivery(input: { readonly card: string; readonly revision: number; readonly externalId: string }): void;
   /** Records a failed delivery. A card marked as `gone` is not due again unless it is requeued. */
   recordDeliveryFailure(input: {
     readonly card: string;
     readonly notBefore: number;
     readonly gone: boolean;
     readonly reason: string;
-  }): Promise<void>;
+  }): void;
   /**
    * Deduplicates incoming events: returns true only the first time that a delivery id is seen. Ids older than a day may
    * be forgotten.
    */
-  claimDelivery(id: string, now: number): Promise<boolean>;
-  setMeta(key: string, value: string): Promise<void>;
+  claimDelivery(id: string, now: number): boolean;
+  setMeta(key: string, value: string): void;
+}
+
+export interface Transaction extends StoreWriter {
+  /** Registers how to revert a change in memory, such as to a cache, if the transaction is rolled back. */
+  onRollback(revert: () => void): void;
+}
+
+/** The dependencies of a function that writes inside its caller's transaction. */
+export type Writing<Deps> = Deps & { readonly tx: Transaction };
+
+export type SingleWrites = {
+  [Name in keyof StoreWriter]: (...args: Parameters<StoreWriter[Name]>) => Promise<ReturnType<StoreWriter[Name]>>;
+};
+
+export interface Store extends StoreReader, SingleWrites {
+  /**
+   * Commits all writes of `work` or none. Meanwhile, the store's reads show them. `work` must be synchronous, and may run
+   * again if another process has locked the database, so it must send nothing. One that writes nothing takes no lock.
+   */
+  transaction<T>(work: (tx: Transaction) => T): Promise<T>;
   close(): Promise<void>;
 }

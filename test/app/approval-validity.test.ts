@@ -3,7 +3,7 @@
  * against the chat platform's current group membership.
  */
 import { afterEach, expect, test } from 'vitest';
-import { checkApprovals, buildApproverMeta } from '../../src/app/run/approvers.ts';
+import { checkApprovals, saveApprover } from '../../src/app/run/approvers.ts';
 import type { Run } from '../../src/domain/run/run.ts';
 import { aCluster, aPerson, type ClusterOptions } from '../support/observation/cluster.ts';
 import { downgradedAll } from '../support/decisions/planning.ts';
@@ -94,8 +94,10 @@ test('an old approval based on group membership cannot start a run while the cha
   await draft();
   const { id } = await latestRun();
   const record = { by: 'discord:7', describedAs: 'Ben', at: world.clock.now, decision: 'approve', reason: null };
-  const meta = buildApproverMeta(await latestRun(), record.by, aPerson('discord:7', ['discord:role:42']));
-  await world.store.decide({ run: id, record, required: 1, entries: [], tokenHash: null, meta });
+  await world.store.transaction((tx) => {
+    const { run } = tx.decide({ run: id, record, required: 1, entries: [], tokenHash: null });
+    saveApprover(tx, run, record.by, aPerson('discord:7', ['discord:role:42']));
+  });
   const deps = {
     store: world.store,
     clusters: [aCluster({ roles: { approvers: ['discord:role:42'] }, people: [['console:alice', 'discord:1']] })],

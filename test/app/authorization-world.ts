@@ -25,6 +25,7 @@ import { deadMemberAhead, downgradedAll } from '../support/decisions/planning.ts
 import { RELEASES } from '../support/observation/releases.ts';
 import { SILENT_LOG } from '../support/system/silent-log.ts';
 import type { Row, InitialState } from './authorization-table.ts';
+import { interceptWrites } from '../support/sqlite/intercept-writes.ts';
 
 const KEY = 'test key';
 const OBSERVATION = downgradedAll();
@@ -218,13 +219,10 @@ async function getDraft(requester: Person, options: ClusterOptions, stage: Initi
   const cached = drafts.get(key);
   if (cached !== undefined) return cached;
   const fixture = createFixture(observation);
-  const store: Store = {
-    ...fixture.store,
-    draftRun(draft) {
-      drafts.set(key, draft);
-      return fixture.store.draftRun(draft);
-    },
-  };
+  const store = interceptWrites(fixture.store, (name, [draft], write) => {
+    if (name === 'draftRun') drafts.set(key, draft);
+    return write();
+  });
   const permissiveOptions = { ...options, roles: { operators: ['*'] } };
   await fixture.handlerFor(permissiveOptions, store)(inbound(requester, { kind: 'line', text: line }));
   const draft = drafts.get(key);

@@ -177,7 +177,7 @@ describe('the reminder', () => {
 
   test('comes once, a day after the resolution, and mentions only the lead', async () => {
     await world.type('alice', 'incident ack', 'incident resolve');
-    await saveLeadAccount(world.store, await load(), 'slack:U01ADA');
+    await world.store.transaction((tx) => saveLeadAccount(tx, world.store.findIncident(id), 'slack:U01ADA'));
     expect(await remindAfter(DAY_MS - 1)).toEqual([]);
     const [reminder] = await remindAfter(1);
     expect(await render(reminder!)).toMatchObject({

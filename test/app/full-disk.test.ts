@@ -3,6 +3,7 @@ import { afterEach, expect, test } from 'vitest';
 import { StoreError } from '../../src/ports/store.ts';
 import { downgradedAll } from '../support/decisions/planning.ts';
 import { createWorld, listData, only, type World } from './world.ts';
+import { interceptWrites } from '../support/sqlite/intercept-writes.ts';
 
 let world: World;
 afterEach(() => world.close());
@@ -10,17 +11,10 @@ afterEach(() => world.close());
 const FULL = { code: 'data-full', text: '/data is full.', next: 'Free up disk space.' } as const;
 
 function setUp(): void {
-  const full = (): Promise<never> => Promise.reject(new StoreError(FULL));
-  world = createWorld({
-    observation: downgradedAll(),
-    store: (store) => ({
-      ...store,
-      claimDelivery: full,
-      appendTimeline: full,
-      setMeta: full,
-      draftRun: full,
-    }),
-  });
+  const failWrite = (): never => {
+    throw new StoreError(FULL);
+  };
+  world = createWorld({ observation: downgradedAll(), store: (store) => interceptWrites(store, failWrite) });
 }
 
 test('status and its explanation are shown, followed by the disk-full error', async () => {

@@ -151,7 +151,11 @@ test('the incident card reports a successful recovery instead of the result of a
     from: ['running'],
     to: 'succeeded',
     at: world.clock.now + 60_000,
-    mitigates: 'all members are online',
+  });
+  await world.store.changeIncident({
+    incident: world.store.findRun(run).incident,
+    change: { kind: 'mitigate', why: 'all members are online' },
+    attribution: { at: world.clock.now + 60_000, by: 'lockstep' },
   });
   const summaries = (await world.type('alice', 'runs')).map(({ message }) => message.summary);
   expect(summaries).toContainEqual(expect.stringMatching(/^prod: incident mitigated after /));

@@ -7,33 +7,18 @@ import { StoreError, type Store } from '../../src/ports/store.ts';
 import { createEngineFixture, type EngineFixture } from '../support/engine/engine-fixture.ts';
 import { RUN } from '../support/decisions/planning.ts';
 import { formatExplanation } from '../support/engine/explanation.ts';
-
-const WRITES: ReadonlySet<string> = new Set([
-  'recordIntent',
-  'recordOutcome',
-  'changeState',
-  'appendTimeline',
-  'setMeta',
-]);
+import { interceptWrites } from '../support/sqlite/intercept-writes.ts';
 
 /**
  * Returns a store that rejects all writes for `forMs` of fake time, starting with the outcome of the first backup step.
  */
 function createFailingStore(fixture: EngineFixture, code: 'data-busy' | 'data-full', forMs: number): Store {
   let since: number | null = null;
-  return new Proxy(fixture.store, {
-    get(target, name) {
-      const value: unknown = Reflect.get(target, name);
-      if (typeof value !== 'function') return value;
-      return (...args: readonly unknown[]): unknown => {
-        const now = fixture.time.clock.nowMs();
-        if (name === 'recordOutcome') since ??= now;
-        if (since !== null && now - since < forMs && WRITES.has(String(name))) {
-          return Promise.reject(new StoreError({ code, text: 'Held.', next: 'Wait.' }));
-        }
-        return Reflect.apply(value, target, args);
-      };
-    },
+  return interceptWrites(fixture.store, (name, _args, write) => {
+    const now = fixture.time.clock.nowMs();
+    if (name === 'recordOutcome') since ??= now;
+    if (since !== null && now - since < forMs) throw new StoreError({ code, text: 'Held.', next: 'Wait.' });
+    return write();
   });
 }
 
@@ -80,13 +65,11 @@ test('retries the final commit of a long run even though its lease is already re
   const fixture = await createEngineFixture();
   fixture.failpoints.arm('before-verify', () => fixture.time.advance(400_000));
   let failuresLeft = 1;
-  const changeState = async (change) => {
-    if (change.to === 'succeeded' && failuresLeft-- > 0)
+  const store = interceptWrites(fixture.store, (name, [change], write) => {
+    if (name === 'changeState' && change.to === 'succeeded' && failuresLeft-- > 0)
       throw new StoreError({ code: 'data-busy', text: 'Held.', next: 'Wait.' });
-    return fixture.store.changeState(change);
-  };
-  const run = await fixture
-    .restart({ store: { ...fixture.store, changeState }, failpoints: fixture.failpoints })
-    .start(RUN);
+    return write();
+  });
+  const run = await fixture.restart({ store, failpoints: fixture.failpoints }).start(RUN);
   expect([run.state, failuresLeft]).toEqual(['succeeded', -1]);
 });

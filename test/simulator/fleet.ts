@@ -174,7 +174,7 @@ export function startFleet(clusters, { slack, webhook }) {
   const [database, locks, errors] = [createMemoryStore(), createFakeLocks(clock), []];
   const failpoints = createFailpoints();
   for (const { name } of clusters.filter(({ isMonitored }) => isMonitored === false))
-    void saveWatchSetting(database, name, { on: false, mutedUntil: null, by: null });
+    void database.transaction((tx) => saveWatchSetting(tx, name, { on: false, mutedUntil: null, by: null }));
   /** The last samples. */
   const metrics = { probe: null, alerts: null };
   const recorder = {

@@ -29,7 +29,7 @@ export interface Connection {
   select<Row>(sql: string): Select<Row>;
   /** Executes a statement and returns the number of changed rows. */
   run(sql: string, ...values: readonly SqlValue[]): number;
-  /** Runs `work` in one atomic, durable transaction. Throws `StoreError` on a database error. */
+  /** Runs `work` in one atomic, durable transaction, which begins at its first write. Throws `StoreError` on a database error. */
   commit<T>(work: () => T): T;
   /** Runs `work` without a transaction. Errors are wrapped as in `commit`. */
   read<T>(work: () => T): T;
@@ -154,15 +154,18 @@ export function wrapDatabase(raw: Database, directory: string): Connection {
     statements.set(sql, statement);
     return statement;
   };
+  let isCommitting = false;
   // Uses plain BEGIN and COMMIT statements, because the transaction wrapper of better-sqlite3 costs several times as
   // much as a small write.
   const inTransaction = <T>(work: () => T): T => {
-    prepare('BEGIN IMMEDIATE').run();
+    if (isCommitting) throw new Error('a transaction cannot be nested');
+    isCommitting = true;
     try {
       const value = work();
-      prepare('COMMIT').run();
+      if (raw.inTransaction) prepare('COMMIT').run();
       return value;
     } finally {
+      isCommitting = false;
       // SQLite may already have rolled back, for example on a full disk: https://www.sqlite.org/lang_transaction.html
       if (raw.inTransaction) prepare('ROLLBACK').run();
     }
@@ -177,7 +180,11 @@ export function wrapDatabase(raw: Database, directory: string): Connection {
   return {
     // oxlint-disable-next-line typescript/no-unsafe-type-assertion, typescript/no-unnecessary-type-parameters -- the caller asserts the row type
     select: <Row>(sql: string) => prepare(sql) as Select<Row>,
-    run: (sql, ...values) => prepare(sql).run(...values).changes,
+    run(sql, ...values) {
+      // Only the owner of the data directory writes, so what it has read before the lock is still current.
+      if (isCommitting && !raw.inTransaction) prepare('BEGIN IMMEDIATE').run();
+      return prepare(sql).run(...values).changes;
+    },
     commit: <T>(work: () => T) => guarded(() => inTransaction(work)),
     read: guarded,
     close: () => {

@@ -8,7 +8,6 @@ import type { RunEvent } from '../../domain/timeline/event-payloads.ts';
 import type { DecisionResult, Store } from '../../ports/store.ts';
 import { bumpRunCards } from './cards.ts';
 import type { Connection } from './connection.ts';
-import { writeMeta } from './meta.ts';
 import { insertApproval, requireRunRow } from './run-rows.ts';
 import { markExpired, setRunState } from './runs.ts';
 import { insertEntries } from './timeline.ts';
@@ -37,13 +36,11 @@ export function decideRun(connection: Connection, input: DecideInput): DecisionR
 function applyDecision(connection: Connection, input: DecideInput, before: Run): DecisionResult {
   const { record } = input;
   insertApproval(connection, input.run, record);
-  if (input.meta !== undefined) writeMeta(connection, input.meta.key, input.meta.value);
   insertEntries(connection, input.entries, record.at);
   if (record.decision === 'reject') {
     setRunState(connection, before, { to: 'rejected', at: record.at, explanation: buildRejectionReason(record) });
   } else if (countApprovers(before, record.by) >= input.required) {
     setRunState(connection, before, { to: 'approved', at: record.at, explanation: before.explanation });
-    insertEntries(connection, input.entriesIfApproved ?? [], record.at);
   } else {
     bumpRunCards(connection, input.run);
     return { kind: 'recorded', run: requireRunRow(connection, input.run) };

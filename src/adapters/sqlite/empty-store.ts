@@ -30,6 +30,7 @@ export const EMPTY_STORE: Store = {
   pendingCards: countNothing,
 
   expireRuns: () => Promise.resolve([]),
+  transaction: rejectWrite,
   draftRun: rejectWrite,
   decide: rejectWrite,
   changeState: rejectWrite,

@@ -18,7 +18,7 @@ import {
 } from '../../domain/run/run.ts';
 import type { RunEvent } from '../../domain/timeline/event-payloads.ts';
 import { META_KEYS } from '../../ports/meta-keys.ts';
-import type { ActionRecord, DraftRun, StateChange, Store, RolledBackRun } from '../../ports/store.ts';
+import type { ActionRecord, DraftRun, StateChange, Store } from '../../ports/store.ts';
 import { addEntryText } from '../../messages/entries.ts';
 import { bumpIncidentCards, bumpRunCards, insertCard } from './cards.ts';
 import type { Connection } from './connection.ts';
@@ -125,24 +125,8 @@ export function changeRunState(connection: Connection, change: StateChange): Res
   setRunState(connection, before, { to: change.to, at: change.at, explanation: change.explanation });
   if (change.countResume === true) connection.run('UPDATE run SET resumes = resumes + 1 WHERE id = ?', change.run);
   insertActions(connection, change.actions ?? []);
-  if (change.undoes !== undefined) markRolledBack(connection, change.undoes, change.at);
   insertEntries(connection, change.entries, change.at);
-  if (change.mitigates !== undefined && before.incident !== null) {
-    const timestamp = { at: change.at, by: 'lockstep' };
-    storeIncidentChange(connection, {
-      incident: before.incident,
-      change: { kind: 'mitigate', why: change.mitigates },
-      attribution: timestamp,
-    });
-  }
   return ok(requireRunRow(connection, change.run));
-}
-
-function markRolledBack(connection: Connection, { run, explanation, entries }: RolledBackRun, at: number): void {
-  const undone = findRunRow(connection, run);
-  if (undone === null || !transitionRun(undone.state, 'rolled-back').ok) return;
-  setRunState(connection, undone, { to: 'rolled-back', at, explanation });
-  insertEntries(connection, entries, at);
 }
 
 export interface NewRunState {

@@ -1,11 +1,17 @@
 /**
- * Implements the `Store` methods on one connection. Each write is one transaction, and `timeline-head.json` is updated
- * after every commit that can append to the timeline. This module also manages the `delivery` table, which deduplicates
- * incoming chat events.
+ * Implements the `Store` methods on one connection. `timeline-head.json` is updated after every commit that has appended
+ * to the timeline. This module also manages the `delivery` table, which deduplicates incoming chat events.
  */
 import { setTimeout } from 'node:timers/promises';
 import { DAY_MS } from '../../domain/time/units.ts';
-import { StoreError, type Store } from '../../ports/store.ts';
+import {
+  type SingleWrites,
+  type Store,
+  StoreError,
+  type StoreReader,
+  type StoreWriter,
+  type Transaction,
+} from '../../ports/store.ts';
 import {
   bumpCard,
   countPendingCards,
@@ -41,76 +47,104 @@ import {
   markAbortRequested,
 } from './runs.ts';
 import { writeStepIntent, writeStepOutcome } from './step-rows.ts';
-import { type ChainHead, findHead, insertEntries, countEntries, listShownEntries } from './timeline.ts';
+import { findHead, insertEntries, countEntries, listShownEntries } from './timeline.ts';
 
 /** `headFile` is omitted for a database whose head is not saved after each commit, such as a copy. */
 export function createStoreMethods(connection: Connection, headFile?: HeadFile): Omit<Store, 'close'> {
-  // With a write-ahead log, another process's lock does not block a read.
-  const read = <T>(work: () => T): T => connection.read(work);
-  const commit = <T>(work: () => T): Promise<T> => retryWhileBusy(() => connection.commit(work));
-  /**
-   * Commits `work`, then saves the timeline's head (its newest entry) to `timeline-head.json`. `getHead` derives the
-   * head from the result of `work`, which saves a query.
-   */
-  const commitWithHead = async <T>(work: () => T, getHead?: (value: T) => ChainHead | null): Promise<T> => {
-    const [result, head] = await commit(() => {
-      const value = work();
-      // Read the timeline's head (its newest entry) inside the transaction, which already holds the database lock.
-      return [value, getHead === undefined ? findHead(connection) : getHead(value)] as const;
+  const writer = createWriter(connection);
+  let savedSequence = 0;
+
+  function commit<T>(work: (tx: Transaction) => T): T {
+    const reverts: (() => void)[] = [];
+    try {
+      return connection.commit(() => work({ ...writer, onRollback: (revert) => reverts.unshift(revert) }));
+    } catch (error) {
+      for (const revert of reverts) revert();
+      throw error;
+    }
+  }
+
+  function saveHead(): void {
+    const head = headFile === undefined ? null : connection.read(() => findHead(connection));
+    if (head === null || head.sequence === savedSequence) return;
+    headFile?.write(head);
+    savedSequence = head.sequence;
+  }
+
+  async function transaction<T>(work: (tx: Transaction) => T): Promise<T> {
+    return retryWhileBusy(() => {
+      const result = commit(work);
+      saveHead();
+      return result;
     });
-    if (head !== null) headFile?.write(head);
-    return result;
-  };
+  }
+
+  return { ...createReader(connection), ...toSingleWrites(writer, transaction), transaction };
+}
+
+/** With a write-ahead log, another process's lock does not block a read. */
+function createReader(connection: Connection): StoreReader {
+  const read = <T>(work: () => T): T => connection.read(work);
   return {
-    draftRun: (input) => commitWithHead(() => insertDraftRun(connection, input)),
     findRun: (id) => read(() => findRunRow(connection, id)),
     listRuns: (query) => read(() => listRuns(connection, query)),
     listRunSummaries: (query) => read(() => listRunSummaries(connection, query)),
     findActiveRun: (cluster) => read(() => findActiveRunRow(connection, cluster)),
-    decide: (input) => commitWithHead(() => decideRun(connection, input)),
-    expireRuns: (now) => commitWithHead(() => expireDueRuns(connection, now)),
-    changeState: (change) => commitWithHead(() => changeRunState(connection, change)),
-    recordIntent: (change) => commitWithHead(() => writeStepIntent(connection, change)),
-    recordOutcome: (change) => commitWithHead(() => writeStepOutcome(connection, change)),
-    requestAbort: (input) => commitWithHead(() => markAbortRequested(connection, input)),
     findAction: (tokenHash) => read(() => findActionRow(connection, tokenHash)),
 
-    openIncident: (open) => commitWithHead(() => openOrJoinIncident(connection, open)),
-    changeIncident: (input) => commitWithHead(() => storeIncidentChange(connection, input)),
     findIncident: (id) => read(() => findIncidentRow(connection, id)),
     findOpenIncident: (cluster) => read(() => findOpenIncidentRow(connection, cluster)),
     listIncidents: (query) => read(() => listIncidentRows(connection, query)),
     listIncidentIds: (clusters) => read(() => listIncidentIds(connection, clusters)),
 
-    appendTimeline: (entries, recordedAt, meta = []) =>
-      commitWithHead(
-        () => {
-          for (const { key, value } of meta) writeMeta(connection, key, value);
-          return insertEntries(connection, entries, recordedAt);
-        },
-        (added) => added.at(-1) ?? null,
-      ),
     findTimelineEntry: (sequence) => read(() => listShownEntries(connection, { sequences: [sequence] })[0] ?? null),
     listTimeline: (query) => read(() => listShownEntries(connection, query)),
     countTimeline: (query) => read(() => countEntries(connection, query)),
     timelineHead: () => read(() => findHead(connection)),
 
-    addCard: (card) => commit(() => insertCard(connection, card)),
-    addCopies: (...copies) => commit(() => insertCopies(connection, ...copies)),
     findCard: (id) => read(() => findCardRow(connection, id)),
     listCards: (subject) => read(() => listCardsBySubject(connection, subject)),
     findCardAt: (location) => read(() => findCardAtMessage(connection, location)),
     dueCards: (now) => read(() => listDueCards(connection, now)),
     pendingCards: () => read(() => countPendingCards(connection)),
-    touchCard: (id) => commit(() => bumpCard(connection, id)),
-    requeueCard: (id, address) => commit(() => requeueUnpostedCard(connection, id, address)),
-    recordDelivery: (input) => commit(() => markDelivered(connection, input)),
-    recordDeliveryFailure: (input) => commit(() => markDeliveryFailed(connection, input)),
 
-    claimDelivery: (id, now) => commit(() => claimDeliveryId(connection, id, now)),
     getMeta: (key) => read(() => findMeta(connection, key)),
-    setMeta: (key, value) => commit(() => writeMeta(connection, key, value)),
   };
+}
+
+function createWriter(connection: Connection): StoreWriter {
+  return {
+    draftRun: (input) => insertDraftRun(connection, input),
+    decide: (input) => decideRun(connection, input),
+    expireRuns: (now) => expireDueRuns(connection, now),
+    changeState: (change) => changeRunState(connection, change),
+    recordIntent: (change) => writeStepIntent(connection, change),
+    recordOutcome: (change) => writeStepOutcome(connection, change),
+    requestAbort: (input) => markAbortRequested(connection, input),
+
+    openIncident: (open) => openOrJoinIncident(connection, open),
+    changeIncident: (input) => storeIncidentChange(connection, input),
+    appendTimeline: (entries, recordedAt) => insertEntries(connection, entries, recordedAt),
+
+    addCard: (card) => insertCard(connection, card),
+    addCopies: (...copies) => insertCopies(connection, ...copies),
+    touchCard: (id) => bumpCard(connection, id),
+    requeueCard: (id, address) => requeueUnpostedCard(connection, id, address),
+    recordDelivery: (input) => markDelivered(connection, input),
+    recordDeliveryFailure: (input) => markDeliveryFailed(connection, input),
+
+    claimDelivery: (id, now) => claimDeliveryId(connection, id, now),
+    setMeta: (key, value) => writeMeta(connection, key, value),
+  };
+}
+
+function toSingleWrites(writer: StoreWriter, transaction: Store['transaction']): SingleWrites {
+  const methods = Object.entries(writer).map(([name, write]: [string, (...args: unknown[]) => unknown]) => [
+    name,
+    (...args: unknown[]) => transaction(() => write(...args)),
+  ]);
+  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- each method keeps its name and its parameters
+  return Object.fromEntries(methods) as SingleWrites;
 }
 
 /** Total time to wait for another process's database lock before failing, and the delay between attempts, in ms. */

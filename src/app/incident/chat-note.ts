@@ -6,6 +6,7 @@ import { message, nextCommand, text } from '../../chat/build.ts';
 import type { IncidentId, RunId } from '../../domain/common/ids.ts';
 import { unprefixedCommand } from '../../domain/common/rich-text.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
+import type { NewTimelineEntry } from '../../domain/timeline/timeline.ts';
 import { formatPerson } from '../../domain/common/person.ts';
 import { formatNoteAdded, formatNoteNotAddedTitle, formatTruncationSuffix } from '../../messages/answers/incidents.ts';
 import { replyWithProblem, refuse } from '../context/error-replies.ts';
@@ -53,25 +54,23 @@ export async function addChatNote(ctx: CommandContext, note: ChatNote): Promise<
   if (refusal !== null) return refuse(ctx, formatNoteNotAddedTitle(), refusal);
   const { deps } = ctx;
   const author = note.author.slice(0, MAX_AUTHOR_LENGTH);
-  const [entry] = await deps.store.appendTimeline(
-    [
-      {
-        happenedAt: note.writtenAt,
-        kind: 'note',
-        cluster: target.cluster.name,
-        run: target.run,
-        incident: target.incident,
-        member: null,
-        actor: formatPerson(ctx.person),
-        text: `Added a message from ${author}.`,
-        evidence: truncateNote(note.text),
-        author,
-        ...(note.permalink === null ? {} : { link: note.permalink.slice(0, MAX_LINK_LENGTH) }),
-      },
-    ],
-    deps.clock.nowMs(),
-  );
-  await refreshIncidentCards(deps.store, target.cluster.name);
+  const added: NewTimelineEntry = {
+    happenedAt: note.writtenAt,
+    kind: 'note',
+    cluster: target.cluster.name,
+    run: target.run,
+    incident: target.incident,
+    member: null,
+    actor: formatPerson(ctx.person),
+    text: `Added a message from ${author}.`,
+    evidence: truncateNote(note.text),
+    author,
+    ...(note.permalink === null ? {} : { link: note.permalink.slice(0, MAX_LINK_LENGTH) }),
+  };
+  const [entry] = await deps.store.transaction((tx) => {
+    refreshIncidentCards({ ...deps, tx }, target.cluster.name);
+    return tx.appendTimeline([added], deps.clock.nowMs());
+  });
   deps.outbox.kick();
   const about = target.incident ?? target.run ?? target.cluster.name;
   const content = formatNoteAdded({ ...target, cluster: target.cluster.name }, entry?.sequence ?? null);

@@ -6,13 +6,13 @@ import type { Run } from '../../domain/run/run.ts';
 import { HOUR_MS } from '../../domain/time/units.ts';
 import { hasUserText, type TimelineEntry } from '../../domain/timeline/timeline.ts';
 import { META_KEYS } from '../../ports/meta-keys.ts';
-import type { Store } from '../../ports/store.ts';
+import type { Store, Transaction } from '../../ports/store.ts';
 
 const LEAD = z.object({ name: z.string(), principal: z.string().nullable() });
 
 /** `principal` is null for a lead who was only named in text. */
-export function saveLeadAccount(store: Store, { id, lead }: Incident, principal: string | null): Promise<void> {
-  return store.setMeta(META_KEYS.incidentLead(id), JSON.stringify({ name: lead, principal }));
+export function saveLeadAccount(tx: Transaction, { id, lead }: Incident, principal: string | null): void {
+  tx.setMeta(META_KEYS.incidentLead(id), JSON.stringify({ name: lead, principal }));
 }
 
 export function findLeadAccount(store: Store, { id, lead }: Incident): string | null {

@@ -7,6 +7,7 @@ import { incidentAnswer, incidentData } from '../../chat/views/incident.ts';
 import { requireIncidentId, type ClusterName } from '../../domain/common/ids.ts';
 import type { Problem } from '../../domain/common/problem.ts';
 import { formatPerson, toPrincipal } from '../../domain/common/person.ts';
+import { err, ok, type Result } from '../../domain/common/result.ts';
 import { lxdCommand } from '../../domain/common/rich-text.ts';
 import type { Diagnosis } from '../../domain/diagnosis/types.ts';
 import { INCIDENT_TRANSITIONS, type IncidentChange } from '../../domain/incident/incident-machine.ts';
@@ -35,7 +36,7 @@ import { formatRefusedActionTitle } from '../../messages/answers/refusal-titles.
 import { formatFindingName } from '../../advice/finding-advice.ts';
 import { formatDefaultIncidentTitle, formatRecoveryIncidentTitle } from '../../messages/incidents/lifecycle.ts';
 import type { Address } from '../../ports/chat.ts';
-import type { OpenIncidentRequest } from '../../ports/store.ts';
+import type { IncidentChangeResult, OpenIncidentRequest, Writing } from '../../ports/store.ts';
 import { limitReplies } from '../context/audience.ts';
 import { requireCluster } from '../context/cluster-lookup.ts';
 import type { CommandContext } from '../context/command-context.ts';
@@ -126,53 +127,58 @@ export function buildIncidentRequest(
   };
 }
 
+interface Opening {
+  readonly title: string | null;
+  readonly severity: IncidentSeverity | null;
+}
+
+/** The changed incident, and what to tell the user. */
+interface Reply {
+  readonly incident: Incident;
+  readonly summary: string;
+}
+
 /**
  * Opens a new incident unless the cluster has an unresolved one. The requested severity can raise that of the
  * unresolved one, but does not lower it, because the user may not know about that incident.
  */
-export async function openIncident(
-  ctx: CommandContext,
-  cluster: ClusterConfig,
-  { title, severity }: { readonly title: string | null; readonly severity: IncidentSeverity | null },
-): Promise<void> {
+export async function openIncident(ctx: CommandContext, cluster: ClusterConfig, request: Opening): Promise<void> {
+  const refusal = findRoleRefusal(ctx.person, 'operate', cluster);
+  if (refusal !== null) return refuse(ctx, formatRefusedActionTitle('open-incident', cluster.name), refusal);
+  const { incident, summary } = await ctx.deps.store.transaction((tx) =>
+    storeOpening({ ...ctx, tx }, cluster, request),
+  );
+  ctx.deps.outbox.kick();
+  const location = await findCardLink(ctx, { kind: 'incident', incident: incident.id });
+  await replyWithIncident(ctx, summary, incident, location ?? []);
+  await probeAndPostIncidentLog(ctx, cluster);
+}
+
+function storeOpening(ctx: Writing<CommandContext>, cluster: ClusterConfig, { title, severity }: Opening): Reply {
   const details = {
     title: title ?? formatDefaultIncidentTitle(cluster.name),
     severity: severity ?? 'major',
     origin: 'person',
     isUnrelated: true,
   } as const;
-  const refusal = findRoleRefusal(ctx.person, 'operate', cluster);
-  if (refusal !== null) return refuse(ctx, formatRefusedActionTitle('open-incident', cluster.name), refusal);
-  const opened = await ctx.deps.store.openIncident(buildOpenIncidentRequest(ctx, cluster, details));
-  if (opened.kind !== 'opened') await takeOutages(ctx, opened.incident, opened.kind);
-  ctx.deps.outbox.kick();
-  const { id } = opened.incident;
+  const opened = ctx.tx.openIncident(buildOpenIncidentRequest(ctx, cluster, details));
+  if (opened.kind !== 'opened') takeOutages(ctx, opened.incident, opened.kind);
   // A long title is truncated, and an open incident keeps its own, so a note has the text.
   if (title !== null && (opened.kind === 'joined' || title.length > MAX_TITLE_LENGTH)) {
-    await storeNote(
-      ctx,
-      { cluster: cluster.name, run: null, incident: id },
-      { text: title, agoMs: null, corrected: null },
-    );
+    const about = { cluster: cluster.name, run: null, incident: opened.incident.id };
+    storeNote(ctx, about, { text: title, agoMs: null, corrected: null });
   }
-  const location = await findCardLink(ctx, { kind: 'incident', incident: id });
   const wanted = details.severity;
   const applies = isMoreSevere(wanted, opened.incident.severity);
   const differs = applies || (severity !== null && severity !== opened.incident.severity);
-  const incident = applies ? await storeSeverity(ctx, opened.incident, wanted, null) : opened.incident;
+  const incident = applies ? storeSeverity(ctx, opened.incident, wanted, null) : opened.incident;
   const summary = formatIncidentOpened(opened.kind, incident);
-  await replyWithIncident(
-    ctx,
-    differs ? `${summary} ${formatSeverityAfterOpen(incident, wanted)}` : summary,
-    incident,
-    location ?? [],
-  );
-  await probeAndPostIncidentLog(ctx, cluster);
+  return { incident, summary: differs ? `${summary} ${formatSeverityAfterOpen(incident, wanted)}` : summary };
 }
 
 /** A new incident takes the outages at its first probe. One that is reopened without any is left to users. */
-function takeOutages({ deps }: CommandContext, incident: Incident, how: 'joined' | 'reopened'): Promise<void> {
-  return updateIncidentRecord(deps.store, incident, (owned, record) => {
+function takeOutages({ deps, tx }: Writing<CommandContext>, incident: Incident, how: 'joined' | 'reopened'): void {
+  updateIncidentRecord({ ...deps, tx }, incident, (owned, record) => {
     const outages = how === 'joined' ? listUndismissed(owned, record) : record.problems.filter(warrantsIncident);
     const isLeftToUsers = owned.isLeftToUsers || (how === 'reopened' && outages.length === 0);
     return { ...takeProblems(owned, record, outages), isLeftToUsers };
@@ -194,19 +200,19 @@ export async function changeSeverity(
     ] as const;
     return refuse(ctx, title, { cluster: incident.cluster, reasons, next: lxdCommand(`timeline ${incident.id}`) });
   }
-  const changed = await storeSeverity(ctx, incident, severity, why);
+  const changed = await ctx.deps.store.transaction((tx) => storeSeverity({ ...ctx, tx }, incident, severity, why));
   await replyWithIncident(ctx, formatSeverityChanged(changed, incident.severity), changed);
 }
 
-async function storeSeverity(
-  { deps, person }: CommandContext,
+function storeSeverity(
+  { deps, tx, person }: Writing<CommandContext>,
   before: Incident,
   severity: IncidentSeverity,
   why: string | null,
-): Promise<Incident> {
+): Incident {
   const { id } = before;
   const attribution = { at: deps.clock.nowMs(), by: formatPerson(person) };
-  const { incident } = await deps.store.changeIncident({
+  const { incident } = tx.changeIncident({
     incident: id,
     change: { kind: 'severity', severity, why },
     attribution,
@@ -256,8 +262,9 @@ export async function changeIncident(
   ctx: CommandContext,
   incident: Incident,
   change: IncidentChange,
-  { severity = null, meansCard }: ChangeOptions,
+  options: ChangeOptions,
 ): Promise<void> {
+  const { severity = null } = options;
   const action = change.kind === 'acknowledge' && severity === null ? 'intervene' : 'operate';
   const refusal = findRoleRefusal(ctx.person, action, requireCluster(ctx.deps, incident.cluster));
   if (refusal !== null) return refuse(ctx, formatRefusedActionTitle('change', incident.id), refusal);
@@ -265,40 +272,12 @@ export async function changeIncident(
   if (tooLong !== null) return replyWithProblem(ctx, tooLong);
   const isEnding = (change.kind === 'resolve' || change.kind === 'mitigate') && incident.state !== 'resolved';
   const remaining = isEnding ? await findRemaining(ctx, incident) : null;
-  const moment = { at: ctx.deps.clock.nowMs(), by: formatPerson(ctx.person) };
-  const effective = adaptToResolution(ctx, incident, change);
-  const replaced = describeReplacedSummary(ctx, incident, change);
-  // The others go first, because each would get a card of its own once this one is closed.
-  const others =
-    meansCard && INCIDENT_TRANSITIONS[change.kind].includes(incident.state)
-      ? await changeFollowers(ctx, incident, change)
-      : [];
-  const changed = await ctx.deps.store.changeIncident({
-    incident: incident.id,
-    change: { ...effective, ...(remaining !== null && { remaining }) },
-    attribution: moment,
-  });
-  if (changed.kind === 'changed') {
-    if (change.kind === 'reopen') await takeOutages(ctx, changed.incident, 'reopened');
-    const remark =
-      change.kind === 'lead' || changed.incident.lead !== incident.lead
-        ? await recordLead(ctx, changed.incident)
-        : null;
-    ctx.deps.outbox.kick();
-    await setSeverityAndReply(
-      ctx,
-      joinSentences(
-        formatIncidentChanged(incident, effective.kind),
-        formatAlsoChanged(others),
-        replaced,
-        remaining,
-        remark,
-      ),
-      changed.incident,
-      severity,
-    );
-    return;
-  }
+  const stored = await ctx.deps.store.transaction((tx) =>
+    storeChange({ ...ctx, tx }, incident, change, { ...options, remaining }),
+  );
+  ctx.deps.outbox.kick();
+  if (stored.ok) return replyWithIncident(ctx, stored.value.summary, stored.value.incident);
+  const changed = stored.error;
   const now = changed.incident;
   const text =
     changed.kind === 'held'
@@ -311,14 +290,40 @@ export async function changeIncident(
   });
 }
 
-/** Returns a remark if the lead cannot be mentioned, because the command named no account. */
-async function recordLead(
-  { deps, person, mentioned = [] }: CommandContext,
+function storeChange(
+  ctx: Writing<CommandContext>,
   incident: Incident,
-): Promise<string | null> {
+  change: IncidentChange,
+  { severity = null, meansCard, remaining }: ChangeOptions & { readonly remaining: string | null },
+): Result<Reply, IncidentChangeResult> {
+  const effective = adaptToResolution(ctx, incident, change);
+  const replaced = describeReplacedSummary(ctx, incident, change);
+  const isShared = meansCard && INCIDENT_TRANSITIONS[change.kind].includes(incident.state);
+  const others = isShared ? changeFollowers(ctx, incident, change) : [];
+  const changed = ctx.tx.changeIncident({
+    incident: incident.id,
+    change: { ...effective, ...(remaining !== null && { remaining }) },
+    attribution: { at: ctx.deps.clock.nowMs(), by: formatPerson(ctx.person) },
+  });
+  if (changed.kind !== 'changed') return err(changed);
+  if (change.kind === 'reopen') takeOutages(ctx, changed.incident, 'reopened');
+  const hasNewLead = change.kind === 'lead' || changed.incident.lead !== incident.lead;
+  const remark = hasNewLead ? recordLead(ctx, changed.incident) : null;
+  const summary = joinSentences(
+    formatIncidentChanged(incident, effective.kind),
+    formatAlsoChanged(others),
+    replaced,
+    remaining,
+    remark,
+  );
+  return ok(applySeverity(ctx, { incident: changed.incident, summary }, severity));
+}
+
+/** Returns a remark if the lead cannot be mentioned, because the command named no account. */
+function recordLead({ tx, person, mentioned = [] }: Writing<CommandContext>, incident: Incident): string | null {
   const [other = null] = mentioned.length === 1 ? mentioned : [];
   const principal = incident.lead === formatPerson(person) ? toPrincipal(person) : other;
-  await saveLeadAccount(deps.store, incident, principal);
+  saveLeadAccount(tx, incident, principal);
   return principal === null && person.platform !== 'console'
     ? 'Alerts mention the lead only if you name them with an @-mention.'
     : null;
@@ -349,15 +354,11 @@ async function findRemaining(ctx: CommandContext, { cluster }: Incident): Promis
   return titles.length === 0 ? null : formatRemaining(titles);
 }
 
-async function setSeverityAndReply(
-  ctx: CommandContext,
-  summary: string,
-  incident: Incident,
-  severity: IncidentSeverity | null,
-): Promise<void> {
-  if (severity === null || severity === incident.severity) return replyWithIncident(ctx, summary, incident);
-  const changed = await storeSeverity(ctx, incident, severity, null);
-  await replyWithIncident(ctx, `${summary} ${formatSeverityChanged(changed, incident.severity)}`, changed);
+function applySeverity(ctx: Writing<CommandContext>, reply: Reply, severity: IncidentSeverity | null): Reply {
+  const before = reply.incident.severity;
+  if (severity === null || severity === before) return reply;
+  const incident = storeSeverity(ctx, reply.incident, severity, null);
+  return { incident, summary: `${reply.summary} ${formatSeverityChanged(incident, before)}` };
 }
 
 export async function addIncidentNote(
@@ -369,8 +370,11 @@ export async function addIncidentNote(
   const role = severity === null ? 'intervene' : 'operate';
   const refusal = findRoleRefusal(ctx.person, role, requireCluster(ctx.deps, incident.cluster));
   if (refusal !== null) return refuse(ctx, formatNoteNotAddedTitle(), refusal);
-  const summary = await storeNote(ctx, { cluster: incident.cluster, run: null, incident: incident.id }, note);
-  await setSeverityAndReply(ctx, summary, incident, severity);
+  const reply = await ctx.deps.store.transaction((tx) => {
+    const summary = storeNote({ ...ctx, tx }, { cluster: incident.cluster, run: null, incident: incident.id }, note);
+    return applySeverity({ ...ctx, tx }, { incident, summary }, severity);
+  });
+  await replyWithIncident(ctx, reply.summary, reply.incident);
 }
 
 async function replyWithIncident(

@@ -4,6 +4,7 @@ import type { ClusterName } from '../../domain/common/ids.ts';
 import { formatPerson } from '../../domain/common/person.ts';
 import { hasUserText, type TimelineEntry } from '../../domain/timeline/timeline.ts';
 import { formatNoteAdded, formatNoteNotAddedTitle, TAKEN_BACK } from '../../messages/answers/incidents.ts';
+import type { Writing } from '../../ports/store.ts';
 import { joinSentences } from '../../text/grammar.ts';
 import { requireCluster } from '../context/cluster-lookup.ts';
 import type { CommandContext } from '../context/command-context.ts';
@@ -28,13 +29,13 @@ export function findVisibleEntry({ deps, person }: CommandContext, sequence: num
 }
 
 /** Returns the reply. The caller has checked the user's role. */
-export async function storeNote(
-  { deps, person }: CommandContext,
+export function storeNote(
+  { deps, tx, person }: Writing<CommandContext>,
   { cluster, run, incident }: Pick<ClusterEntry, 'cluster' | 'run' | 'incident'>,
   { text: typed, agoMs, corrected }: Note,
-): Promise<string> {
+): string {
   const now = deps.clock.nowMs();
-  const [entry] = await deps.store.appendTimeline(
+  const [entry] = tx.appendTimeline(
     [
       {
         // A correction takes the timestamp of the corrected entry, unless `--ago` is given.
@@ -53,7 +54,7 @@ export async function storeNote(
     ],
     now,
   );
-  await refreshIncidentCards(deps.store, cluster);
+  refreshIncidentCards({ ...deps, tx }, cluster);
   deps.outbox.kick();
   return joinSentences(
     typed === null ? null : formatNoteAdded({ cluster, run, incident }, entry?.sequence ?? null),
@@ -65,7 +66,7 @@ export async function storeNote(
 export async function correctClusterNote(ctx: CommandContext, corrected: ClusterEntry, note: Note): Promise<void> {
   const refusal = findRoleRefusal(ctx.person, 'intervene', requireCluster(ctx.deps, corrected.cluster));
   if (refusal !== null) return refuse(ctx, formatNoteNotAddedTitle(), refusal);
-  const reply = await storeNote(ctx, corrected, note);
+  const reply = await ctx.deps.store.transaction((tx) => storeNote({ ...ctx, tx }, corrected, note));
   const blocks = [text(reply), nextCommand(`timeline ${corrected.run ?? corrected.cluster}`)];
   await ctx.replyPrivately({ message: message(reply, 'neutral', blocks), data: null });
 }

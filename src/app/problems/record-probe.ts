@@ -5,14 +5,14 @@ import type { Triage } from '../../domain/remediation/triage.ts';
 import { STEP_TYPES } from '../../lxd/steps.ts';
 import { formatFindingText } from '../../advice/finding-advice.ts';
 import { listStateObservations, type StateObservation } from '../../domain/run/state-observation.ts';
-import { loadRecord, saveRecord, withRecordLock } from './stored-record.ts';
+import { loadRecord, saveRecord } from './stored-record.ts';
 import { getDiagnosisContext } from '../../domain/diagnosis/diagnosis-context.ts';
 import { formatCutOff, formatProbeGap } from '../../messages/probe-changes.ts';
 import { buildImpactEntries, buildEndedEntries, buildAppearedEntry, buildLapsedEntries } from './record-entries.ts';
 import { getPackaging } from '../../domain/observation/packaging.ts';
 import { buildOwnEntry, type NewTimelineEntry } from '../../domain/timeline/timeline.ts';
 import { advanceRecord, type RecordChange, type RecordedProbe } from '../../domain/problems/advance.ts';
-import { isTransientStoreError, type MetaEntry, type Store } from '../../ports/store.ts';
+import { isTransientStoreError, type Store, type Writing } from '../../ports/store.ts';
 import {
   advanceIncidentRecord,
   judgeIncident,
@@ -23,7 +23,12 @@ import {
 import type { Incident } from '../../domain/incident/incident.ts';
 import { listAnnounced } from '../../domain/watch/assessment.ts';
 import { getRunScope } from '../../domain/watch/run-scope.ts';
-import { findIncidentRecord, loadIncidentRecord, startIncidentRecord, toMetaEntry } from './stored-incident-record.ts';
+import {
+  findIncidentRecord,
+  loadIncidentRecord,
+  saveIncidentRecord,
+  startIncidentRecord,
+} from './stored-incident-record.ts';
 import type { ProbeResult } from '../../planner/inconclusive.ts';
 import type { ClusterName } from '../../domain/common/ids.ts';
 import type { ClusterObservation } from '../../domain/observation/observation.ts';
@@ -59,7 +64,7 @@ export function recordProbe(
   diagnosis: Triage,
   observation: ClusterObservation,
 ): Promise<Recorded> {
-  return withRecordLock(deps.store, cluster.name, () => recordChanges(deps, cluster, diagnosis, observation));
+  return deps.store.transaction((tx) => recordChanges({ ...deps, tx }, cluster, diagnosis, observation));
 }
 
 /** Advances a record without storing it. */
@@ -84,12 +89,12 @@ export function applyProbe(
   return advanceRecord(before, probe, clock.nowMs());
 }
 
-async function recordChanges(
-  deps: RecordingDeps,
+function recordChanges(
+  deps: Writing<RecordingDeps>,
   cluster: ClusterConfig,
   diagnosis: Triage,
   observation: ClusterObservation,
-): Promise<Recorded> {
+): Recorded {
   const { store } = deps;
   const names = cluster.members.map(({ name }) => name);
   const { record: before, members } = loadRecord(store, cluster.name);
@@ -122,53 +127,54 @@ async function recordChanges(
   const started = run?.state === 'paused' || run?.state === 'running' ? toActiveRun(run) : null;
   const announced = listAnnounced(reported, record, getRunScope(run === null ? [] : [run], observation.startedAt));
   const probe = { before, record, ended, observation, announced, formatCutOff };
-  const tracked = open && trackIncident(store, open, { ...probe, sightings: listSightings(diagnosis) });
+  const tracked = open && trackIncident(deps, open, { ...probe, sightings: listSightings(diagnosis) });
   const stored = {
     record,
     members: states,
     headline: findHeadline(reported),
     next: findNextAction(cluster.name, started === null ? reported : buildReportedTriage(snapshot, started), started),
   };
-  const { hasChanged } = await saveRecord(deps, cluster.name, stored, entries, tracked?.writes);
-  const incident = tracked && (await updateTitle(deps, tracked.incident, names.length));
-  if (hasChanged) {
-    await refreshIncidentCards(store, cluster.name);
+  const { hasChanged } = saveRecord(deps, cluster.name, stored, entries);
+  const incident = tracked && updateTitle(deps, tracked.incident, names.length);
+  if (hasChanged || tracked?.hasChanged === true) {
+    refreshIncidentCards(deps, cluster.name);
     deps.outbox?.kick();
   }
   return { record, incident };
 }
 
 /** The list, the card, the webhook and the report all show the stored title, so it follows the incident's problems. */
-async function updateTitle(
-  { store, clock }: RecordingDeps,
+function updateTitle(
+  { tx, clock }: Writing<RecordingDeps>,
   incident: TrackedIncident,
   memberCount: number,
-): Promise<TrackedIncident> {
+): TrackedIncident {
   const at = clock.nowMs();
   const title = chooseIncidentTitle(incident, memberCount, at);
   if (title === incident.title) return incident;
   const attribution = { at, by: 'lockstep' };
-  const changed = await store.changeIncident({ incident: incident.id, change: { kind: 'rename', title }, attribution });
+  const changed = tx.changeIncident({ incident: incident.id, change: { kind: 'rename', title }, attribution });
   return { ...changed.incident, owned: incident.owned };
 }
 
 function trackIncident(
-  store: Store,
+  { store, tx }: Writing<RecordingDeps>,
   incident: Incident,
   probe: IncidentProbe,
-): { readonly incident: TrackedIncident; readonly writes: readonly MetaEntry[] } {
+): { readonly incident: TrackedIncident; readonly hasChanged: boolean } {
   const before = findIncidentRecord(store, incident);
   const owned =
     before === undefined ? startIncidentRecord(store, incident, probe.record) : advanceIncidentRecord(before, probe);
   const hasChanged = JSON.stringify(owned) !== JSON.stringify(before);
-  return { incident: { ...incident, owned }, writes: hasChanged ? [toMetaEntry(incident, owned)] : [] };
+  if (hasChanged) saveIncidentRecord(tx, incident, owned);
+  return { incident: { ...incident, owned }, hasChanged };
 }
 
 /** Refreshes the cards of the open incident, which show the state of the cluster. */
-export async function refreshIncidentCards(store: AppDeps['store'], cluster: ClusterName): Promise<void> {
+export function refreshIncidentCards({ store, tx }: Writing<{ readonly store: Store }>, cluster: ClusterName): void {
   const incident = store.findOpenIncident(cluster);
   if (incident === null) return;
-  for (const { id } of store.listCards({ kind: 'incident', incident: incident.id })) await store.touchCard(id);
+  for (const { id } of store.listCards({ kind: 'incident', incident: incident.id })) tx.touchCard(id);
 }
 
 /** Every run starts with a probe, so only the newest run can have observed anything since the last one. */

@@ -1,4 +1,4 @@
-/** Stores what each incident owns. Whoever changes it holds the lock of the cluster's record. */
+/** Stores what each incident owns. */
 import * as z from 'zod';
 import { IMPACT_GROUPS } from '../../domain/cluster/impact.ts';
 import type { ClusterName } from '../../domain/common/ids.ts';
@@ -15,9 +15,9 @@ import type { Incident } from '../../domain/incident/incident.ts';
 import { readTimelineRecord } from '../../domain/incident/timeline-record.ts';
 import type { ProblemRecord } from '../../domain/problems/record.ts';
 import { META_KEYS } from '../../ports/meta-keys.ts';
-import type { MetaEntry, Store } from '../../ports/store.ts';
+import type { Store, Transaction, Writing } from '../../ports/store.ts';
 import { lenientArray, lenientRecord, STORED_PROBLEM_ID } from '../context/stored-schemas.ts';
-import { loadRecord, withRecordLock } from './stored-record.ts';
+import { loadRecord } from './stored-record.ts';
 
 const END_REASONS = [
   'cleared',
@@ -78,8 +78,8 @@ export function findIncidentRecord(store: Store, { id }: Incident): IncidentReco
   return parseIncidentRecord(store.getMeta(META_KEYS.incidentRecord(id)));
 }
 
-export function toMetaEntry({ id }: Incident, owned: IncidentRecord): MetaEntry {
-  return { key: META_KEYS.incidentRecord(id), value: JSON.stringify(owned) };
+export function saveIncidentRecord(tx: Transaction, { id }: Incident, owned: IncidentRecord): void {
+  tx.setMeta(META_KEYS.incidentRecord(id), JSON.stringify(owned));
 }
 
 export function loadIncidentRecord(store: Store, incident: Incident): IncidentRecord {
@@ -122,13 +122,10 @@ export function findLastResolved(store: Store, cluster: ClusterName): Incident |
 }
 
 export function updateIncidentRecord(
-  store: Store,
+  { store, tx }: Writing<{ readonly store: Store }>,
   incident: Incident,
   change: (owned: IncidentRecord, record: ProblemRecord) => IncidentRecord,
-): Promise<void> {
-  return withRecordLock(store, incident.cluster, async () => {
-    const { record } = loadRecord(store, incident.cluster);
-    const { key, value } = toMetaEntry(incident, change(loadIncidentRecord(store, incident), record));
-    await store.setMeta(key, value);
-  });
+): void {
+  const { record } = loadRecord(store, incident.cluster);
+  saveIncidentRecord(tx, incident, change(loadIncidentRecord(store, incident), record));
 }

@@ -4,7 +4,7 @@ import * as z from 'zod';
 import { META_KEYS } from '../../ports/meta-keys.ts';
 import { parseJson } from '../../domain/common/json.ts';
 import { lenientArray } from '../context/stored-schemas.ts';
-import type { Store } from '../../ports/store.ts';
+import type { Store, Writing } from '../../ports/store.ts';
 import { isPartOf, type SharedOutage } from '../../domain/watch/shared-outage.ts';
 
 const OUTAGES = lenientArray(
@@ -27,7 +27,7 @@ export function loadSharedOutages(store: Pick<Store, 'getMeta'>): readonly Share
 
 const locks = new WeakMap<Store, LimitFunction>();
 
-/** Serializes the changes, because all outages are stored together. */
+/** Serializes the detection of an outage, which waits for other clusters' probes between its reads and its write. */
 export function withOutagesLock<T>(store: Store, work: () => Promise<T>): Promise<T> {
   const lock = locks.get(store) ?? pLimit(1);
   locks.set(store, lock);
@@ -35,9 +35,13 @@ export function withOutagesLock<T>(store: Store, work: () => Promise<T>): Promis
 }
 
 /** Replaces the outage that this cluster leads, or deletes it. */
-export async function saveSharedOutage(store: Store, lead: string, outage: SharedOutage | null): Promise<void> {
+export function saveSharedOutage(
+  { store, tx }: Writing<{ readonly store: Store }>,
+  lead: string,
+  outage: SharedOutage | null,
+): void {
   const others = loadSharedOutages(store).filter((one) => one.lead !== lead);
-  await store.setMeta(META_KEYS.sharedOutages, JSON.stringify(outage === null ? others : [...others, outage]));
+  tx.setMeta(META_KEYS.sharedOutages, JSON.stringify(outage === null ? others : [...others, outage]));
 }
 
 /** Returns the outage that the cluster is part of, until any cluster returns. */

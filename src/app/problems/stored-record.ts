@@ -12,7 +12,7 @@ import { sha256 } from '../../domain/common/canonical-json.ts';
 import { OPTIONAL_SOURCES, INSTANCE_CONDITIONS } from '../../domain/observation/known-problems.ts';
 import type { Headline } from '../../messages/cards/headline.ts';
 import { META_KEYS } from '../../ports/meta-keys.ts';
-import type { MetaEntry, Store } from '../../ports/store.ts';
+import type { Store, Writing } from '../../ports/store.ts';
 import type { AppDeps } from '../context/deps.ts';
 import type { ClusterName } from '../../domain/common/ids.ts';
 import type { MemberStateSnapshot } from './member-states.ts';
@@ -40,24 +40,15 @@ const FLUSH_MS = 5 * 60_000;
 
 interface Slot {
   saved: { readonly value: StoredRecord; readonly content: string; readonly writtenAt: number } | null;
-  queue: Promise<unknown>;
 }
 
 const slots = new WeakMap<object, Map<ClusterName, Slot>>();
 
 function getSlot(store: object, cluster: ClusterName): Slot {
   const all = slots.get(store) ?? new Map<ClusterName, Slot>();
-  const slot = all.get(cluster) ?? { saved: null, queue: Promise.resolve() };
+  const slot = all.get(cluster) ?? { saved: null };
   slots.set(store, all.set(cluster, slot));
   return slot;
-}
-
-/** Serializes the changes of one record, because two concurrent probes would both start from the same one. */
-export function withRecordLock<T>(store: object, cluster: ClusterName, work: () => Promise<T>): Promise<T> {
-  const slot = getSlot(store, cluster);
-  const result = slot.queue.then(work, work);
-  slot.queue = result;
-  return result;
 }
 
 /** An unreadable value counts as empty, which repeats the timeline entries of the problems that are present. */
@@ -68,25 +59,24 @@ export function loadRecord(store: Pick<Store, 'getMeta'>, cluster: ClusterName):
   return STORED.safeParse(parseJson(text)).data ?? { record: EMPTY_RECORD, members: null };
 }
 
-/** The record, its entries and the changed record of its incident are written in one transaction. */
-export async function saveRecord(
-  { store, clock }: Pick<AppDeps, 'store' | 'clock'>,
+/** Saves the record with its timeline entries. */
+export function saveRecord(
+  { store, tx, clock }: Writing<Pick<AppDeps, 'store' | 'clock'>>,
   cluster: ClusterName,
   value: StoredRecord,
   entries: readonly NewTimelineEntry[],
-  incident: readonly MetaEntry[] = [],
-): Promise<{ readonly hasChanged: boolean }> {
+): { readonly hasChanged: boolean } {
   const slot = getSlot(store, cluster);
+  const { saved } = slot;
   const [now, content] = [clock.nowMs(), describeContent(value)];
-  const hasChanged = entries.length + incident.length > 0 || content !== slot.saved?.content;
-  if (!hasChanged && slot.saved !== null && Math.abs(now - slot.saved.writtenAt) < FLUSH_MS) {
-    slot.saved = { ...slot.saved, value };
+  const hasChanged = entries.length > 0 || content !== saved?.content;
+  tx.onRollback(() => (slot.saved = saved));
+  if (!hasChanged && saved !== null && Math.abs(now - saved.writtenAt) < FLUSH_MS) {
+    slot.saved = { ...saved, value };
     return { hasChanged };
   }
-  await store.appendTimeline(entries, now, [
-    { key: META_KEYS.problems(cluster), value: JSON.stringify(value) },
-    ...incident,
-  ]);
+  tx.setMeta(META_KEYS.problems(cluster), JSON.stringify(value));
+  tx.appendTimeline(entries, now);
   slot.saved = { value, content, writtenAt: now };
   return { hasChanged };
 }

@@ -21,6 +21,7 @@ import { type ApprovalScope, type ApprovalStatus, findApprovalRequest } from '..
 import type { ApprovalRecord, Run } from '../../domain/run/run.ts';
 import type { TimelineEntry } from '../../domain/timeline/timeline.ts';
 import { META_KEYS } from '../../ports/meta-keys.ts';
+import type { Transaction } from '../../ports/store.ts';
 import { findCluster } from '../context/cluster-lookup.ts';
 import type { AppDeps } from '../context/deps.ts';
 import { STORED_PLATFORM } from '../context/stored-schemas.ts';
@@ -54,26 +55,21 @@ export function describeApproval({ id, digest, plan }: Run, breakGlass: string |
   return { run: id, digest: digest.slice(0, 12), glass: breakGlass, ...(dead.length === 0 ? {} : { dead }) };
 }
 
-/** Builds the approver's `meta` record, which must be stored in the same transaction as the approval. */
-export function buildApproverMeta(
-  run: Run,
-  by: string,
-  person: Person,
-): { readonly key: string; readonly value: string } {
-  return { key: META_KEYS.approver(run.id, by), value: JSON.stringify(person) };
+export function saveApprover(tx: Transaction, run: Run, by: string, person: Person): void {
+  tx.setMeta(META_KEYS.approver(run.id, by), JSON.stringify(person));
 }
 
 /**
- * Stores the approver of a renewal (an approval to continue a paused run). Call it before appending the renewal's
- * timeline entry. The storage key includes the entry's timestamp, so no earlier record is overwritten.
+ * Stores the approver of a renewal (an approval to continue a paused run). The key includes the time of the renewal's
+ * timeline entry, so no earlier record is overwritten.
  */
-export async function saveRenewalApprover(
-  { store }: ApproverDeps,
+export function saveRenewalApprover(
+  tx: Transaction,
   run: Run,
-  { by, at }: ApprovalRecord,
+  { by, at }: Pick<ApprovalRecord, 'by' | 'at'>,
   person: Person,
-): Promise<void> {
-  await store.setMeta(META_KEYS.renewalApprover(run.id, by, at), JSON.stringify(person));
+): void {
+  tx.setMeta(META_KEYS.renewalApprover(run.id, by, at), JSON.stringify(person));
 }
 
 /** A run that has lost its lease continues only on approvals that were given since. */

@@ -22,11 +22,11 @@ import { recordDeadMembers } from '../status/declared-dead.ts';
 import { cleanUpStagedFiles } from '../staged-snaps/cleanup.ts';
 import {
   loadApprovalValidity,
-  buildApproverMeta,
   describeApproval,
   findClusterOfRun,
   getApprovalScope,
   getApproverIdentity,
+  saveApprover,
 } from './approvers.ts';
 import { type ApprovalOptions, findApprovalBlockers, findRejectionBlocker } from './decision-checks.ts';
 import { reapprove } from './reapprove.ts';
@@ -49,22 +49,28 @@ export async function approve(ctx: CommandContext, run: Run, request: ApproveReq
   const isBreakGlass = request.breakGlass !== null;
   const event = { code: 'approved', ...describeApproval(run, request.breakGlass) } as const;
   const by = getApproverIdentity(cluster, ctx.person, counting, lapsed);
-  await recordDeadMembers(ctx.deps, run);
-  const decided = await ctx.deps.store.decide({
+  const now = ctx.deps.clock.nowMs();
+  const decision = {
     run: run.id,
     record: {
       by,
       describedAs: formatPerson(ctx.person),
-      at: ctx.deps.clock.nowMs(),
+      at: now,
       decision: 'approve',
       reason: request.breakGlass,
     },
     // The store counts every approval, including invalidated ones, so raise the required number to compensate.
     required: isBreakGlass ? 1 : cluster.approvals.required + lapsed.length,
     entries: [buildUserEntry(ctx, 'approval-given', { cluster: run.cluster, run: run.id }, event)],
-    entriesIfApproved: buildScheduleEntries(run, ctx.deps.clock.nowMs()),
     tokenHash: request.tokenHash,
-    meta: buildApproverMeta(run, by, ctx.person),
+  } as const;
+  const decided = await ctx.deps.store.transaction((tx) => {
+    const result = tx.decide(decision);
+    if (result.kind !== 'recorded' && result.kind !== 'decided') return result;
+    saveApprover(tx, run, by, ctx.person);
+    recordDeadMembers({ ...ctx.deps, tx }, run);
+    if (result.kind === 'decided') tx.appendTimeline(buildScheduleEntries(run, now), now);
+    return result;
   });
   await handleApprovalResult(ctx, cluster, decided, request);
 }

@@ -18,6 +18,9 @@ import {
 } from '../../messages/answers/control.ts';
 import { formatStartTimeError } from '../../messages/answers/start-time.ts';
 import type { CommandContext } from '../context/command-context.ts';
+import type { AppDeps } from '../context/deps.ts';
+import type { Result } from '../../domain/common/result.ts';
+import type { DraftRun, Writing } from '../../ports/store.ts';
 import { replyWithProblem, refuse } from '../context/error-replies.ts';
 import { buildClusterRefusal } from '../context/role-checks.ts';
 import { buildUserEntry } from '../context/user-entry.ts';
@@ -57,7 +60,7 @@ export async function submitForApproval(
   submission: PlanSubmission,
 ): Promise<boolean> {
   const { deps } = ctx;
-  const { run: id, planned, reason, incident } = submission;
+  const { run: id, reason, incident } = submission;
   const run = buildRun(ctx, cluster, submission);
   // Probing and staging take time, so a start time that was in the future at request time may have passed.
   if (run.plan.startsAt !== undefined && run.plan.startsAt <= run.createdAt) {
@@ -69,15 +72,7 @@ export async function submitForApproval(
     return false;
   }
   const about = { cluster: cluster.name, run: id };
-  const { recommended, alternatives } = planned;
-  const upgradeDetails = submission.upgrade === undefined ? {} : { upgrade: submission.upgrade };
-  await saveRecommendation(deps.store, id, {
-    recommended,
-    alternatives,
-    rollout: submission.rollout,
-    ...upgradeDetails,
-  });
-  const drafted = await deps.store.draftRun({
+  const draft: DraftRun = {
     run,
     ...(incident === null ? {} : { incident: buildOpenIncidentRequest(ctx, cluster, incident) }),
     actions: (['approve', 'reject', 'abort'] as const).map((kind) =>
@@ -103,19 +98,27 @@ export async function submitForApproval(
         why: reason,
       }),
     ],
-  });
+  };
+  const drafted = await deps.store.transaction((tx) => storeDraft({ ...deps, tx }, draft, submission));
   if (!drafted.ok) {
     await refuse(ctx, submission.refusalTitle, activeRunRefusal(cluster, drafted.error));
     return false;
   }
-  const joined = incident === null || incident.isRoutine ? null : deps.store.findOpenIncident(cluster.name);
-  if (joined !== null)
-    await updateIncidentRecord(deps.store, joined, (owned, record) =>
-      takeProblems(owned, record, listRepairable(record)),
-    );
   deps.outbox.kick();
   await replyWithCardLink(ctx, run);
   return true;
+}
+
+function storeDraft(deps: Writing<AppDeps>, draft: DraftRun, submission: PlanSubmission): Result<Run, Run> {
+  const { run, planned, incident, rollout, upgrade } = submission;
+  const drafted = deps.tx.draftRun(draft);
+  if (!drafted.ok) return drafted;
+  const { recommended, alternatives } = planned;
+  saveRecommendation(deps.tx, run, { recommended, alternatives, rollout, ...(upgrade && { upgrade }) });
+  const joined = incident === null || incident.isRoutine ? null : deps.store.findOpenIncident(draft.run.cluster);
+  if (joined !== null)
+    updateIncidentRecord(deps, joined, (owned, record) => takeProblems(owned, record, listRepairable(record)));
+  return drafted;
 }
 
 function buildRun(

@@ -7,6 +7,7 @@ import { buildOwnEntry, isByLockstep } from '../../domain/timeline/timeline.ts';
 import { formatRepairWithdrawn, formatRunEvents } from '../../messages/runs/run.ts';
 import type { AppDeps } from '../context/deps.ts';
 import { getPackaging } from '../../domain/observation/packaging.ts';
+import type { Writing } from '../../ports/store.ts';
 
 type Deps = Pick<AppDeps, 'store' | 'clock' | 'outbox'>;
 
@@ -17,7 +18,7 @@ export async function expirePlans(deps: Deps): Promise<void> {
 }
 
 /** Ends a repair that still awaits approval when its outage is over, so that no approver is called for it. */
-export async function withdrawRepairPlan({ store, clock }: Omit<Deps, 'outbox'>, cluster: ClusterName): Promise<void> {
+export function withdrawRepairPlan({ store, tx, clock }: Writing<Deps>, cluster: ClusterName): void {
   const run = store.findActiveRun(cluster);
   if (run?.state !== 'awaiting-approval' || run.plan.isRepair !== true) return;
   const at = clock.nowMs();
@@ -28,7 +29,7 @@ export async function withdrawRepairPlan({ store, clock }: Omit<Deps, 'outbox'>,
   const events = [{ code: 'stands', run: run.id, as: 'stale' }, ...explanation] as const;
   const entry = buildOwnEntry(cluster, 'run-stale', at, formatRunEvents(events, getPackaging(run.plan)));
   const entries = [{ ...entry, run: run.id, incident: run.incident, says: events }];
-  await store.changeState({ run: run.id, from: [run.state], to: 'stale', at, explanation, entries });
+  tx.changeState({ run: run.id, from: [run.state], to: 'stale', at, explanation, entries });
 }
 
 export async function processPendingApprovals(deps: Deps): Promise<void> {

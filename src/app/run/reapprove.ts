@@ -70,13 +70,10 @@ async function recordApproval(
   const event = { code: 'reapproved', ...describeApproval(run, reason), by } as const;
   const entry = buildUserEntry(ctx, 'approval-given', { cluster: run.cluster, run: run.id }, event);
   const at = entry.happenedAt;
-  await saveRenewalApprover(
-    deps,
-    run,
-    { by, describedAs: formatPerson(person), at, decision: 'approve', reason },
-    person,
-  );
-  await deps.store.appendTimeline([entry], at);
+  await deps.store.transaction((tx) => {
+    saveRenewalApprover(tx, run, { by, at }, person);
+    tx.appendTimeline([entry], at);
+  });
   await ensureConsoleCard(ctx, run.id);
 }
 

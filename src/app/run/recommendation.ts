@@ -8,7 +8,7 @@ import type { RunId } from '../../domain/common/ids.ts';
 import { parseJson } from '../../domain/common/json.ts';
 import type { Alternative } from '../../domain/plan/plan.ts';
 import { META_KEYS } from '../../ports/meta-keys.ts';
-import type { Store } from '../../ports/store.ts';
+import type { Store, Transaction } from '../../ports/store.ts';
 import { STORED_MEMBER, lenientArray } from '../context/stored-schemas.ts';
 import type { RolloutCardContext, UpgradeCardContext } from '../../procedures/procedure.ts';
 
@@ -41,8 +41,8 @@ const RECOMMENDATION = z.object({
 
 const NO_RECOMMENDATION: Recommendation = { recommended: false, alternatives: [] };
 
-export async function saveRecommendation(store: Store, run: RunId, recommendation: Recommendation): Promise<void> {
-  await store.setMeta(META_KEYS.recommendation(run), JSON.stringify(recommendation));
+export function saveRecommendation(tx: Transaction, run: RunId, recommendation: Recommendation): void {
+  tx.setMeta(META_KEYS.recommendation(run), JSON.stringify(recommendation));
 }
 
 export function findRecommendation(store: Store, run: RunId): Recommendation {

@@ -21,8 +21,10 @@ export async function stopRestoredRuns(store: Omit<Store, 'close'>, now: number)
   const runs = store.listRuns({ states: STATES });
   for (const was of STATES) {
     for (const run of runs.filter(({ state }) => state === was)) {
-      await store.setMeta(META_KEYS.leaseExpiry(run.id), '0');
-      const changed = await store.changeState(buildStateChange(run, { code: 'restored', was }, now));
+      const changed = await store.transaction((tx) => {
+        tx.setMeta(META_KEYS.leaseExpiry(run.id), '0');
+        return tx.changeState(buildStateChange(run, { code: 'restored', was }, now));
+      });
       if (changed.ok) stopped.push(changed.value);
     }
   }

@@ -11,7 +11,7 @@ import type { ClusterObservation, DeadDeclaration } from '../../domain/observati
 import { listDeadMembers } from '../../domain/plan/plan.ts';
 import { isEnded, type Run } from '../../domain/run/run.ts';
 import { META_KEYS } from '../../ports/meta-keys.ts';
-import { isTransientStoreError } from '../../ports/store.ts';
+import { isTransientStoreError, type Writing } from '../../ports/store.ts';
 import type { AppDeps } from '../context/deps.ts';
 import { lenientArray, STORED_MEMBER } from '../context/stored-schemas.ts';
 import { listAffectedMembers, listRunSteps } from '../../domain/run/steps.ts';
@@ -30,15 +30,15 @@ const RECORDS = lenientArray(
   }),
 );
 
-/** Call this before the approval is stored, so that no run can start without the record. */
-export async function recordDeadMembers({ store, clock }: Pick<AppDeps, 'store' | 'clock'>, run: Run): Promise<void> {
+/** Call this in the approval's transaction, so that no run can start without the record. */
+export function recordDeadMembers(deps: Writing<Pick<AppDeps, 'store' | 'clock'>>, run: Run): void {
   const type: string = run.strategy;
   const { details } = run.plan.operation ?? {};
   const rowId = details !== undefined && 'rowId' in details ? details.rowId : null;
-  const common = { run: run.id, at: clock.nowMs(), isQuorumRecovery: type !== 'remove', rowId, isRemoved: false };
+  const common = { run: run.id, at: deps.clock.nowMs(), isQuorumRecovery: type !== 'remove', rowId, isRemoved: false };
   const added = listDeadMembers(run.plan).map((member) => ({ member, ...common }));
   if (added.length === 0) return;
-  await updateRecords(store, run.cluster, (records) => [...records.filter((one) => one.run !== run.id), ...added]);
+  updateRecords(deps, run.cluster, (records) => [...records.filter((one) => one.run !== run.id), ...added]);
 }
 
 export function withDeclaredDead(prober: AppDeps['prober'], deps: Deps): AppDeps['prober'] {
@@ -107,7 +107,7 @@ async function saveReview(
     return holding.filter(isSame).map(({ rowId, isRemoved }) => ({ ...record, rowId, isRemoved }));
   };
   try {
-    await updateRecords(store, cluster, (records) => records.flatMap(review));
+    await store.transaction((tx) => updateRecords({ store, tx }, cluster, (records) => records.flatMap(review)));
   } catch (error) {
     if (!isTransientStoreError(error)) throw error;
     log.warn('failed to update the record of dead members', { cluster, code: error.problem.code });
@@ -118,20 +118,12 @@ function loadRecords(store: Deps['store'], cluster: ClusterName): readonly DeadR
   return RECORDS.safeParse(parseJson(store.getMeta(META_KEYS.declaredDead(cluster)))).data ?? [];
 }
 
-/** Serializes updates, so that a probe cannot overwrite a record that an approval has just added. */
-const pendingUpdates = new WeakMap<object, Promise<void>>();
-
 function updateRecords(
-  store: Deps['store'],
+  { store, tx }: Writing<Pick<Deps, 'store'>>,
   cluster: ClusterName,
   change: (records: readonly DeadRecord[]) => readonly DeadRecord[],
-): Promise<void> {
-  const update = async (): Promise<void> => {
-    const before = loadRecords(store, cluster);
-    const text = JSON.stringify(change(before));
-    if (text !== JSON.stringify(before)) await store.setMeta(META_KEYS.declaredDead(cluster), text);
-  };
-  const pending = (pendingUpdates.get(store) ?? Promise.resolve()).then(update, update);
-  pendingUpdates.set(store, pending);
-  return pending;
+): void {
+  const before = loadRecords(store, cluster);
+  const text = JSON.stringify(change(before));
+  if (text !== JSON.stringify(before)) tx.setMeta(META_KEYS.declaredDead(cluster), text);
 }

@@ -8,10 +8,10 @@ import type { FailedUpdate } from '../../domain/observation/failed-updates.ts';
 import type { ClusterObservation } from '../../domain/observation/observation.ts';
 import { advanceFailedUpdates, type FailedUpdatesRecord } from '../../domain/run/failed-updates.ts';
 import { META_KEYS } from '../../ports/meta-keys.ts';
-import { isTransientStoreError } from '../../ports/store.ts';
+import { isTransientStoreError, type Transaction } from '../../ports/store.ts';
 import type { AppDeps } from '../context/deps.ts';
 import { lenientArray, STORED_MEMBER } from '../context/stored-schemas.ts';
-import { loadRecord, withRecordLock } from '../problems/stored-record.ts';
+import { loadRecord } from '../problems/stored-record.ts';
 
 type Deps = Pick<AppDeps, 'store' | 'log'>;
 
@@ -64,9 +64,7 @@ export async function addFailedUpdates(
   { upgradeAfter }: Pick<ClusterConfig, 'upgradeAfter'>,
   observation: ClusterObservation,
 ): Promise<ClusterObservation> {
-  const { open, failures } = await withRecordLock(deps.store, observation.cluster, () =>
-    updateRecord(deps, observation),
-  );
+  const { open, failures } = await updateRecord(deps, observation);
   const inherited = upgradeAfter === undefined ? [] : loadHeldUpdates(deps, upgradeAfter, observation.endedAt);
   const failedUpdates = [...failures, ...inherited];
   return { ...observation, ...(failedUpdates.length > 0 && { failedUpdates }), ...(open && { boots: open.boots }) };
@@ -75,18 +73,21 @@ export async function addFailedUpdates(
 /** A probe precedes every start and every resumption, so each failed step is seen while it is the latest run's. */
 async function updateRecord({ store, log }: Deps, observation: ClusterObservation): Promise<FailedUpdatesRecord> {
   const { cluster } = observation;
-  const before = loadFailedUpdates(store, cluster);
-  const [run] = store.listRuns({ cluster, order: 'start', limit: 1 });
-  const record = advanceFailedUpdates(before, observation, run);
-  const text = JSON.stringify(record);
-  if (store.isReadOnly === true || text === JSON.stringify(before)) return record;
+  const advance = (tx: Transaction | null): FailedUpdatesRecord => {
+    const before = loadFailedUpdates(store, cluster);
+    const [run] = store.listRuns({ cluster, order: 'start', limit: 1 });
+    const record = advanceFailedUpdates(before, observation, run);
+    const text = JSON.stringify(record);
+    if (text !== JSON.stringify(before)) tx?.setMeta(META_KEYS.failedUpdates(cluster), text);
+    return record;
+  };
   try {
-    await store.setMeta(META_KEYS.failedUpdates(cluster), text);
+    return store.isReadOnly === true ? advance(null) : await store.transaction(advance);
   } catch (error) {
     if (!isTransientStoreError(error)) throw error;
     log.warn('failed to update the record of failed updates', { cluster, code: error.problem.code });
+    return advance(null);
   }
-  return record;
 }
 
 function loadHeldUpdates({ store }: Deps, cluster: ClusterName, now: number): readonly FailedUpdate[] {

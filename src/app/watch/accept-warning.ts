@@ -3,7 +3,7 @@ import { heading, message, mono, nextCommand, nextStepBlock, note, text } from '
 import type { OpenProblem } from '../../domain/problems/record.ts';
 import { unprefixedCommand, type RichText } from '../../domain/common/rich-text.ts';
 import { toAcceptButton, buildCommandActions } from '../button-tokens/command-button.ts';
-import { loadRecord, saveRecord, withRecordLock } from '../problems/stored-record.ts';
+import { loadRecord, saveRecord } from '../problems/stored-record.ts';
 import { inspectCluster } from '../status/inspect-cluster.ts';
 import { ACCEPTANCE_TEXT } from '../../messages/acceptance.ts';
 import { formatPerson } from '../../domain/common/person.ts';
@@ -169,13 +169,13 @@ function saveAcceptances(
   changes: ReadonlyMap<string, Acceptance | undefined>,
   line: string,
 ): Promise<boolean> {
-  return withRecordLock(deps.store, name, async () => {
+  return deps.store.transaction((tx) => {
     const stored = loadRecord(deps.store, name);
     if (!stored.record.problems.some((one) => changes.has(toProblemKey(one)))) return false;
     // With a payload, it does not count as a note on the incident.
     const says = [{ code: 'text', text: line }] as const;
     const entry = { ...buildOwnEntry(name, 'note', deps.clock.nowMs(), line), actor: formatPerson(person), says };
-    await saveRecord(deps, name, { ...stored, record: changeAcceptances(stored.record, changes) }, [entry]);
+    saveRecord({ ...deps, tx }, name, { ...stored, record: changeAcceptances(stored.record, changes) }, [entry]);
     deps.outbox.kick();
     return true;
   });

@@ -17,7 +17,7 @@ import {
   findWatchSetting,
   getWatchPeriod,
   getWatchScope,
-  toMetaEntry,
+  saveWatchSetting,
   type WatchSetting,
   withoutMute,
 } from './watch-settings.ts';
@@ -126,7 +126,9 @@ async function commitSetting(
   const others = listChannelAddresses(deps.chats, cluster).filter(
     ({ platform, channel }) => platform !== address.platform || channel !== address.channel || address.thread !== null,
   );
-  for (const entry of await deps.store.appendTimeline([note], now, [toMetaEntry(cluster.name, setting)]))
-    await postEntryAt(deps, others, entry);
+  await deps.store.transaction((tx) => {
+    saveWatchSetting(tx, cluster.name, setting);
+    for (const entry of tx.appendTimeline([note], now)) postEntryAt({ ...deps, tx }, others, entry);
+  });
   deps.outbox.kick();
 }

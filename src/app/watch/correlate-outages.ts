@@ -26,7 +26,7 @@ import { findWatchState } from '../problems/stored-notices.ts';
 import { findCluster } from '../context/cluster-lookup.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import { type ClusterName, requireClusterName } from '../../domain/common/ids.ts';
-import type { Store } from '../../ports/store.ts';
+import type { Store, Writing } from '../../ports/store.ts';
 import type { WatchDeps } from './watch-deps.ts';
 
 const SURVEY_CONCURRENCY = 16;
@@ -56,25 +56,28 @@ export async function correlateOutage(
   if (!isUntold && findOwn() === undefined) return null;
   return withOutagesLock(store, async () => {
     const own = findOwn();
-    if (own !== undefined) await followOutage(deps, cluster, own, advanceOutage(own, cluster.name, contact));
+    if (own !== undefined)
+      await store.transaction((tx) =>
+        followOutage({ ...deps, tx }, cluster, own, advanceOutage(own, cluster.name, contact)),
+      );
     if (lostAt === null) return null;
     const ongoing = findOwn();
     if (ongoing !== undefined) return ongoing;
     if (isAlertDue) return detectOutage(deps, cluster, lostAt, stopping);
-    await callIfHidden(deps, cluster);
+    await store.transaction((tx) => callIfHidden({ ...deps, tx }, cluster));
     return null;
   });
 }
 
 /** The cluster was muted, not monitored or in another channel when its shared outage ended. */
-async function callIfHidden(deps: WatchDeps, cluster: ClusterConfig): Promise<void> {
+function callIfHidden(deps: Writing<WatchDeps>, cluster: ClusterConfig): void {
   const { store, clock } = deps;
   if (findHiddenIncident(store, cluster.name) === null) return;
   if (isMuted(findWatchSetting(store, cluster.name), clock.nowMs())) return;
-  await showIncident(deps, cluster);
-  await requireNewAcknowledgment(deps, cluster.name);
+  showIncident(deps, cluster);
+  requireNewAcknowledgment(deps, cluster.name);
   const payload = { code: 'reachable', since: clock.nowMs(), mentions: true } as const;
-  await publishInChannel(deps, cluster, payload, SHARED_OUTAGE.missing([cluster.name]));
+  publishInChannel(deps, cluster, payload, SHARED_OUTAGE.missing([cluster.name]));
   deps.outbox.kick();
 }
 
@@ -150,7 +153,7 @@ async function detectOutage(
     hasAnyAnswered: answered.length > 0,
     returnedAt: null,
   };
-  await saveSharedOutage(deps.store, lead.name, outage);
+  await deps.store.transaction((tx) => saveSharedOutage({ ...deps, tx }, lead.name, outage));
   return outage;
 }
 
@@ -170,12 +173,12 @@ function selectLead(deps: WatchDeps, first: ClusterConfig, lost: readonly Peer[]
 }
 
 /** Stores what a probe of `cluster` has shown, and ends the outage once its clusters no longer belong together. */
-async function followOutage(
-  deps: WatchDeps,
+function followOutage(
+  deps: Writing<WatchDeps>,
   cluster: ClusterConfig,
   before: SharedOutage,
   probed: SharedOutage,
-): Promise<void> {
+): void {
   const { store, clock } = deps;
   const isShown = isShownByLead(deps, cluster, probed);
   // Until something changes, only the lead looks at all clusters.
@@ -187,8 +190,8 @@ async function followOutage(
   const isFlapping = peers.every(({ lostAt }) => lostAt === null) && alerts.some((alert) => alert.isFlapping);
   const isOver = !isFlapping && hasSettled(outage, peers, clock.nowMs());
   if (isShown && peers.length > 1 && !isOver) return saveChange(deps, before, outage);
-  await saveChange(deps, before, null);
-  await regroup(deps, outage, peers);
+  saveChange(deps, before, null);
+  regroup(deps, outage, peers);
   deps.outbox.kick();
 }
 
@@ -202,22 +205,18 @@ function isShownByLead(deps: WatchDeps, cluster: ClusterConfig, outage: SharedOu
   return findHiddenIncident(store, cluster.name) === null;
 }
 
-async function saveChange(
-  { store, outbox }: WatchDeps,
-  before: SharedOutage,
-  after: SharedOutage | null,
-): Promise<void> {
+function saveChange(deps: Writing<WatchDeps>, before: SharedOutage, after: SharedOutage | null): void {
   if (after === before) return;
-  await saveSharedOutage(store, before.lead, after);
-  await refreshIncidentCards(store, requireClusterName(before.lead));
-  outbox.kick();
+  saveSharedOutage(deps, before.lead, after);
+  refreshIncidentCards(deps, requireClusterName(before.lead));
+  deps.outbox.kick();
 }
 
 /**
  * Says which clusters are back, and calls people once for those that are not. An incident that was resolved meanwhile
  * was taken for the shared cause, so its cluster alerts again.
  */
-async function regroup(deps: WatchDeps, outage: SharedOutage, peers: readonly Peer[]): Promise<void> {
+function regroup(deps: Writing<WatchDeps>, outage: SharedOutage, peers: readonly Peer[]): void {
   const { store } = deps;
   const own = peers.filter(({ cluster }) => outage.clusters.includes(cluster.name));
   const back = own.filter(({ lostAt }) => lostAt === null).map(({ cluster }) => cluster);
@@ -226,7 +225,7 @@ async function regroup(deps: WatchDeps, outage: SharedOutage, peers: readonly Pe
   const open: ClusterConfig[] = [];
   for (const cluster of missing) {
     if (store.findOpenIncident(cluster.name) !== null) open.push(cluster);
-    else if (hasReturn || cluster.name !== outage.lead || peers.length < 2) await reportAfresh(deps, cluster.name);
+    else if (hasReturn || cluster.name !== outage.lead || peers.length < 2) reportAfresh(deps, cluster.name);
   }
   const lead = open.find(({ name }) => name === outage.lead) ?? open[0];
   const mentions = lead !== undefined && (hasReturn || lead.name !== outage.lead);
@@ -237,8 +236,8 @@ async function regroup(deps: WatchDeps, outage: SharedOutage, peers: readonly Pe
         outage.elsewhere.includes(cluster.name) ||
         (isHeardWith(deps, cluster, lead) && (hasReturn || cluster.name !== outage.lead)),
     );
-    await saveSharedOutage(
-      store,
+    saveSharedOutage(
+      deps,
       lead.name,
       narrowOutage(
         outage,
@@ -246,12 +245,12 @@ async function regroup(deps: WatchDeps, outage: SharedOutage, peers: readonly Pe
         joining.map(({ name }) => name),
       ),
     );
-    await showIncident(deps, lead);
-    await refreshIncidentCards(store, lead.name);
+    showIncident(deps, lead);
+    refreshIncidentCards(deps, lead.name);
   }
   const speaker = lead ?? findCluster(deps, outage.lead);
   if (speaker === undefined || (!hasReturn && !mentions)) return;
-  for (const { name } of mentions ? open : []) await requireNewAcknowledgment(deps, name);
+  for (const { name } of mentions ? open : []) requireNewAcknowledgment(deps, name);
   const toNames = (clusters: readonly ClusterConfig[]): readonly string[] => clusters.map(({ name }) => name);
   const line = joinSentences(
     hasReturn ? SHARED_OUTAGE.returned(toNames(back)) : null,
@@ -262,5 +261,5 @@ async function regroup(deps: WatchDeps, outage: SharedOutage, peers: readonly Pe
     since: outage.returnedAt ?? deps.clock.nowMs(),
     ...(mentions && { mentions }),
   } as const;
-  await publishInChannel(deps, speaker, payload, line);
+  publishInChannel(deps, speaker, payload, line);
 }

@@ -5,7 +5,7 @@ import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import { summarizeImpact } from '../../domain/problems/instances.ts';
 import { formatImpact } from '../../messages/impact.ts';
 import { formatRelapse } from '../../messages/incidents/alerts.ts';
-import type { Store } from '../../ports/store.ts';
+import type { Store, Writing } from '../../ports/store.ts';
 import type { Recorded } from '../problems/record-probe.ts';
 import { loadRecord } from '../problems/stored-record.ts';
 import { publishInChannel } from './post-entries.ts';
@@ -13,11 +13,11 @@ import { escalateIncident } from './publish-alert.ts';
 import type { WatchDeps } from './watch-deps.ts';
 
 /** An instance counts once a second probe has found it down, unless a user has chosen `minor` since it went down. */
-export async function escalateForDownInstances(
-  deps: WatchDeps,
+export function escalateForDownInstances(
+  deps: Writing<WatchDeps>,
   cluster: ClusterConfig,
   { incident, record }: Recorded,
-): Promise<void> {
+): void {
   if (incident?.severity !== 'minor' || record.probe === null) return;
   const { endedAt } = record.probe;
   const chosenAt = findSeverityChoiceTime(deps.store, incident);
@@ -27,10 +27,10 @@ export async function escalateForDownInstances(
   const headline = formatImpact(summarizeImpact({ instances, unlisted: [] }))?.replace(/\.$/, '');
   if (headline === undefined) return;
 
-  const escalated = await escalateIncident(deps, incident, 'major', headline);
+  const escalated = escalateIncident(deps, incident, 'major', headline);
   const { next } = loadRecord(deps.store, cluster.name);
   const line = formatRelapse(escalated, 'escalated', headline, next?.title);
-  await publishInChannel(deps, cluster, { code: 'relapse', since: endedAt, mentions: true }, line);
+  publishInChannel(deps, cluster, { code: 'relapse', since: endedAt, mentions: true }, line);
   deps.outbox.kick();
 }
 

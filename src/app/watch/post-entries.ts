@@ -1,22 +1,19 @@
-/** Records what monitoring says on the timeline, exactly once, and gives it its messages in the cluster's channels. */
-import { canonicalJson } from '../../domain/common/canonical-json.ts';
+/** Records what monitoring says on the timeline, and gives it its messages in the cluster's channels. */
 import { groupBy } from '../../domain/common/group-by.ts';
 import type { ClusterName } from '../../domain/common/ids.ts';
 import { findLastCommand } from '../../domain/remediation/remediation-step.ts';
 import { formatNextCommand } from '../../domain/remediation/next-command.ts';
-import { type Incident, REOPEN_GRACE_MS } from '../../domain/incident/incident.ts';
+import type { Incident } from '../../domain/incident/incident.ts';
 import type { WatchEvent } from '../../domain/timeline/event-payloads.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import { buildOwnEntry, type NewTimelineEntry, type TimelineEntry } from '../../domain/timeline/timeline.ts';
 import type { Alert } from '../../domain/watch/assessment.ts';
 import { formatMoreOfKind } from '../../messages/watch.ts';
 import type { Address } from '../../ports/chat.ts';
-import type { Store } from '../../ports/store.ts';
+import type { Store, Writing } from '../../ports/store.ts';
 import { CONSOLE_ADDRESS, listChannelAddresses } from '../routing/card-addresses.ts';
 import type { WatchDeps } from './watch-deps.ts';
 
-/** Number of recent timeline entries to search for a duplicate of a notification. */
-const DEDUPE_WINDOW = 200;
 /** The most messages that one probe causes for one kind of finding. */
 const MAX_MESSAGES = 4;
 
@@ -30,12 +27,12 @@ export function listNotificationAddresses(
 }
 
 /** Gives the cluster's unresolved incident its cards, if the card of a shared outage has stood for it so far. */
-export async function showIncident(deps: WatchDeps, cluster: ClusterConfig): Promise<void> {
+export function showIncident(deps: Writing<WatchDeps>, cluster: ClusterConfig): void {
   const incident = findHiddenIncident(deps.store, cluster.name);
   if (incident === null) return;
   const subject = { kind: 'incident', incident: incident.id } as const;
   for (const address of listNotificationAddresses(deps, cluster))
-    await deps.store.addCard({ id: deps.ids.messageId(), subject, address, parent: null });
+    deps.tx.addCard({ id: deps.ids.messageId(), subject, address, parent: null });
 }
 
 export function findHiddenIncident(store: Store, cluster: ClusterName): Incident | null {
@@ -45,24 +42,24 @@ export function findHiddenIncident(store: Store, cluster: ClusterName): Incident
 }
 
 /** Posts at the top level, even while the cluster has an incident. */
-export async function publishInChannel(
-  deps: WatchDeps,
+export function publishInChannel(
+  deps: Writing<WatchDeps>,
   cluster: ClusterConfig,
   payload: WatchEvent,
   line: string,
-): Promise<void> {
+): void {
   const entry = { ...buildEntry(cluster, null, payload, line), happenedAt: deps.clock.nowMs() };
-  for (const added of await appendOnce(deps, [entry])) await postEntry(deps, cluster, added);
+  for (const added of deps.tx.appendTimeline([entry], entry.happenedAt)) postEntry(deps, cluster, added);
 }
 
 /** The entries go to the thread of the open incident, or else to the channels. */
-export async function publishEntries(
-  deps: WatchDeps,
+export function publishEntries(
+  deps: Writing<WatchDeps>,
   cluster: ClusterConfig,
   entries: readonly NewTimelineEntry[],
-): Promise<void> {
-  for (const entry of await appendOnce(deps, limitMessages(entries))) {
-    if (entry.incident === null && !isImplied(entry)) await postEntry(deps, cluster, entry);
+): void {
+  for (const entry of deps.tx.appendTimeline(limitMessages(entries), deps.clock.nowMs())) {
+    if (entry.incident === null && !isImplied(entry)) postEntry(deps, cluster, entry);
   }
 }
 
@@ -108,18 +105,18 @@ function buildCount(hidden: readonly NewTimelineEntry[]): readonly NewTimelineEn
 }
 
 /** Posts the entry as a top-level message in each of the cluster's channels. */
-export function postEntry(deps: WatchDeps, cluster: ClusterConfig, entry: TimelineEntry): Promise<void> {
+export function postEntry(deps: Writing<WatchDeps>, cluster: ClusterConfig, entry: TimelineEntry): void {
   return postEntryAt(deps, listNotificationAddresses(deps, cluster), entry);
 }
 
-export async function postEntryAt(
-  { store }: WatchDeps,
+export function postEntryAt(
+  { tx }: Writing<WatchDeps>,
   addresses: readonly Address[],
   { sequence }: TimelineEntry,
-): Promise<void> {
+): void {
   const subject = { kind: 'timeline-entry', sequence } as const;
   for (const address of addresses)
-    await store.addCard({ id: `watch-t${sequence}-${address.platform}`, subject, address, parent: null });
+    tx.addCard({ id: `watch-t${sequence}-${address.platform}`, subject, address, parent: null });
 }
 
 export function buildPayload(code: WatchEvent['code'], { next }: Alert): WatchEvent {
@@ -134,30 +131,4 @@ export function buildEntry(
   text: string,
 ): NewTimelineEntry {
   return { ...buildOwnEntry(cluster.name, 'watch-said', 0, text), incident: incident?.id ?? null, says: [payload] };
-}
-
-/**
- * Appends the entries, except those that an earlier process recorded before it could save its state. Returns both the
- * existing and the new entries.
- */
-export async function appendOnce(
-  { store, clock }: WatchDeps,
-  entries: readonly NewTimelineEntry[],
-): Promise<readonly TimelineEntry[]> {
-  const [first] = entries;
-  if (first?.cluster == null) return [];
-  const recent = store.listTimeline({ cluster: first.cluster, limit: DEDUPE_WINDOW });
-  const findExisting = (entry: NewTimelineEntry): TimelineEntry | undefined =>
-    recent.find(
-      (each) => Math.abs(clock.nowMs() - each.recordedAt) < REOPEN_GRACE_MS && dedupeKey(each) === dedupeKey(entry),
-    );
-  const missing = entries.filter((entry) => findExisting(entry) === undefined);
-  const added = missing.length === 0 ? [] : await store.appendTimeline(missing, clock.nowMs());
-  return [...entries.flatMap((entry) => findExisting(entry) ?? []), ...added];
-}
-
-/** Returns a deduplication key that does not depend on the entry's wording. */
-function dedupeKey({ kind, says, finding, members }: NewTimelineEntry): string {
-  const events = says?.map((one) => [one.code, 'since' in one ? one.since : null]);
-  return canonicalJson({ kind, events, finding, members });
 }

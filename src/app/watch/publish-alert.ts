@@ -9,6 +9,7 @@ import { isExplainedAlert } from '../../domain/problems/symptoms.ts';
 import { getIncidentSeverity } from '../../domain/watch/severity.ts';
 import type { SharedOutage } from '../../domain/watch/shared-outage.ts';
 import { formatIncidentChange, formatRelapse, type Relapse } from '../../messages/incidents/alerts.ts';
+import type { Writing } from '../../ports/store.ts';
 import { truncateTitle } from '../../text/grammar.ts';
 import {
   buildIncidentRequest,
@@ -26,7 +27,7 @@ import type { WatchDeps } from './watch-deps.ts';
 
 const ACTOR = 'lockstep';
 
-export async function publishAlert(deps: WatchDeps, cluster: ClusterConfig, notification: Trouble): Promise<void> {
+export function publishAlert(deps: Writing<WatchDeps>, cluster: ClusterConfig, notification: Trouble): void {
   const { alerts, shared, badSince } = notification;
   const pkg = loadPackaging(deps.store, cluster.name);
   const before = deps.store.findOpenIncident(cluster.name);
@@ -45,27 +46,27 @@ export async function publishAlert(deps: WatchDeps, cluster: ClusterConfig, noti
     isUnrelated: isUnrelatedToLastIncident(deps.store, cluster.name, notification.problems),
   };
   const isFollower = shared !== undefined && shared.lead !== cluster.name;
-  if (!isFollower) await showIncident(deps, cluster);
-  const joined = notification.isNew ? await openIncident(deps, cluster, details, notification) : before;
-  const incident = joined === null ? null : await escalateIncident(deps, joined, details.severity, headline);
+  if (!isFollower) showIncident(deps, cluster);
+  const joined = notification.isNew ? openIncident(deps, cluster, details, notification) : before;
+  const incident = joined === null ? null : escalateIncident(deps, joined, details.severity, headline);
   // The card of a new incident mentions people, and so does the line that reports a reopening or an escalation.
   const isUnchanged = incident !== null && incident.state === before?.state && incident.severity === before.severity;
   const run = deps.store.findActiveRun(cluster.name);
   const audible = listAudibleAlerts(notification, isUnchanged && run?.incident === incident.id ? run : null);
   const calls = notification.isNew && isUnchanged && audible.length > 0;
-  if (calls) await requireNewAcknowledgment(deps, cluster.name);
+  if (calls) requireNewAcknowledgment(deps, cluster.name);
   const relapse = incident && findRelapse(before, incident, { hasCalled: calls });
   const hasChanged = incident !== null && (relapse === 'reopened' || relapse === 'escalated');
   const change = hasChanged ? formatIncidentChange(incident, relapse, outage) : undefined;
   const context = { cluster, incident, problems, headline, audible, isFirst: before === null, change, calls };
-  await publishEntries(deps, cluster, buildAlertEntries(notification, context, pkg));
+  publishEntries(deps, cluster, buildAlertEntries(notification, context, pkg));
   if (incident === null) return;
   // A card that shows a run offers Acknowledge only after a call that the run does not answer.
-  if (calls) await refreshIncidentCards(deps.store, cluster.name);
+  if (calls) refreshIncidentCards(deps, cluster.name);
   if (isFollower) return inheritAcknowledgment(deps, incident, shared);
   if (relapse === null) return;
   // The incident's card may have scrolled out of sight, and an edit notifies nobody.
-  await publishInChannel(
+  publishInChannel(
     deps,
     cluster,
     { code: 'relapse', since: badSince },
@@ -86,31 +87,31 @@ function findRelapse(
 }
 
 /** Call this before mentioning people about the cluster's incident, so that reminders follow unless a user answers. */
-export async function requireNewAcknowledgment({ store, clock }: WatchDeps, cluster: ClusterName): Promise<void> {
+export function requireNewAcknowledgment({ store, tx, clock }: Writing<WatchDeps>, cluster: ClusterName): void {
   const incident = store.findOpenIncident(cluster);
   if (incident === null || incident.state === 'open') return;
   const attribution = { at: clock.nowMs(), by: ACTOR };
-  await store.changeIncident({ incident: incident.id, change: { kind: 'unacknowledge' }, attribution });
+  tx.changeIncident({ incident: incident.id, change: { kind: 'unacknowledge' }, attribution });
 }
 
 /** The card of a shared outage can be acknowledged before each of its clusters has an incident. */
-async function inheritAcknowledgment(
-  deps: WatchDeps,
+function inheritAcknowledgment(
+  deps: Writing<WatchDeps>,
   { id, cluster }: Incident,
   { acknowledged }: SharedOutage,
-): Promise<void> {
+): void {
   if (acknowledged?.clusters.includes(cluster) !== true) return;
   const attribution = { at: deps.clock.nowMs(), by: acknowledged.by };
-  await deps.store.changeIncident({ incident: id, change: { kind: 'acknowledge' }, attribution });
+  deps.tx.changeIncident({ incident: id, change: { kind: 'acknowledge' }, attribution });
 }
 
 /** Opens, joins or reopens an incident. A cluster without a channel gets one too, which is posted once it has a channel. */
-async function openIncident(
-  deps: WatchDeps,
+function openIncident(
+  deps: Writing<WatchDeps>,
   cluster: ClusterConfig,
   details: IncidentDetails,
   { problems, shared }: Trouble,
-): Promise<Incident> {
+): Incident {
   const addresses = listNotificationAddresses(deps, cluster);
   const hasChat = CHATS.some((platform) => deps.chats.has(platform));
   if (hasChat && addresses[0].platform === 'console' && deps.webhook === undefined) {
@@ -120,10 +121,8 @@ async function openIncident(
   }
   const request = buildIncidentRequest(deps, cluster, details, ACTOR, addresses);
   const isGrouped = shared !== undefined && shared.lead !== cluster.name;
-  const { kind, incident } = await deps.store.openIncident(
-    isGrouped ? { ...request, card: null, mirrors: [] } : request,
-  );
-  await updateIncidentRecord(deps.store, incident, (owned, record) => ({
+  const { kind, incident } = deps.tx.openIncident(isGrouped ? { ...request, card: null, mirrors: [] } : request);
+  updateIncidentRecord(deps, incident, (owned, record) => ({
     ...takeProblems(owned, record, problems),
     ...(kind === 'opened' && isGrouped && { isGrouped }),
   }));
@@ -131,15 +130,15 @@ async function openIncident(
 }
 
 /** Raises the severity of an open incident if a new alert is more severe, which makes it unacknowledged. */
-export async function escalateIncident(
-  deps: WatchDeps,
+export function escalateIncident(
+  deps: Writing<WatchDeps>,
   incident: Incident,
   severity: IncidentSeverity,
   headline: string,
-): Promise<Incident> {
+): Incident {
   if (!isMoreSevere(severity, incident.severity)) return incident;
   const change = { kind: 'worsen', severity, why: truncateTitle(headline, MAX_TITLE_LENGTH) } as const;
   const moment = { at: deps.clock.nowMs(), by: ACTOR };
-  const changed = await deps.store.changeIncident({ incident: incident.id, change, attribution: moment });
+  const changed = deps.tx.changeIncident({ incident: incident.id, change, attribution: moment });
   return changed.incident;
 }

@@ -1,6 +1,6 @@
 /**
  * Publishes monitoring notifications: opens an incident with its explanation, posts a warning or ends an incident.
- * Everything goes through Lockstep's database and the outbox, and repeating a notification has no effect.
+ * Everything goes through Lockstep's database and the outbox.
  */
 import { assertNever } from '../../domain/common/assert-never.ts';
 import { isNote } from '../../domain/finding/checks.ts';
@@ -30,12 +30,13 @@ import {
 } from '../../messages/incidents/endings.ts';
 import { formatEarlyWarning, formatUpdateOffer } from '../../messages/watch.ts';
 import { isExplainedAlert } from '../../domain/problems/symptoms.ts';
+import type { Writing } from '../../ports/store.ts';
 import { joinSentences, splitSentences, toSentence } from '../../text/grammar.ts';
 import { loadIncidentRecord } from '../problems/stored-incident-record.ts';
 import { loadRecord, type StoredRecord } from '../problems/stored-record.ts';
 import { withdrawRepairPlan } from '../run/pending-approvals.ts';
 import { loadPackaging } from '../status/run-history.ts';
-import { appendOnce, buildEntry, buildPayload, publishEntries, showIncident } from './post-entries.ts';
+import { buildEntry, buildPayload, publishEntries, showIncident } from './post-entries.ts';
 import { publishAlert } from './publish-alert.ts';
 import type { WatchDeps } from './watch-deps.ts';
 
@@ -45,28 +46,28 @@ const RECENT_RUNS = 10;
 
 type NotificationOfKind<K extends WatchNotification['kind']> = Extract<WatchNotification, { readonly kind: K }>;
 
-export async function publishNotification(
-  deps: WatchDeps,
+export function publishNotification(
+  deps: Writing<WatchDeps>,
   cluster: ClusterConfig,
   notification: WatchNotification,
-): Promise<void> {
+): void {
   switch (notification.kind) {
     case 'trouble':
-      await publishAlert(deps, cluster, notification);
+      publishAlert(deps, cluster, notification);
       break;
     case 'warning':
-      await showIncident(deps, cluster);
-      await publishWarnings(deps, cluster, notification);
+      showIncident(deps, cluster);
+      publishWarnings(deps, cluster, notification);
       break;
     case 'back':
-      await publishReturn(deps, cluster, notification);
+      publishReturn(deps, cluster, notification);
       break;
     case 'mitigated':
-      await showIncident(deps, cluster);
-      await publishMitigation(deps, cluster, notification);
+      showIncident(deps, cluster);
+      publishMitigation(deps, cluster, notification);
       break;
     case 'over':
-      await publishAllClear(deps, cluster, notification);
+      publishAllClear(deps, cluster, notification);
       break;
     default:
       return assertNever(notification);
@@ -74,11 +75,11 @@ export async function publishNotification(
   deps.outbox.kick();
 }
 
-async function publishWarnings(
-  deps: WatchDeps,
+function publishWarnings(
+  deps: Writing<WatchDeps>,
   cluster: ClusterConfig,
   { warnings, since }: NotificationOfKind<'warning'>,
-): Promise<void> {
+): void {
   const pkg = loadPackaging(deps.store, cluster.name);
   const open = deps.store.findOpenIncident(cluster.name);
   const now = deps.clock.nowMs();
@@ -111,7 +112,7 @@ async function publishWarnings(
       members: warning.members,
     };
   });
-  await publishEntries(deps, cluster, entries);
+  publishEntries(deps, cluster, entries);
 }
 
 const TOGETHER_MS = 2 * MINUTE_MS;
@@ -152,11 +153,11 @@ function buildWarningCard(
   };
 }
 
-async function publishReturn(
-  deps: WatchDeps,
+function publishReturn(
+  deps: Writing<WatchDeps>,
   cluster: ClusterConfig,
   notification: NotificationOfKind<'back'>,
-): Promise<void> {
+): void {
   const { members, titles, goodSince } = notification;
   const [run] = deps.store.listRuns({ cluster: cluster.name, limit: 1 });
   // The end of a run names the members that it has brought back. A member that was removed has not returned.
@@ -169,8 +170,15 @@ async function publishReturn(
   if (online.length + titles.length === 0) return;
   const prefix = deps.store.findOpenIncident(cluster.name) === null ? `${cluster.name}: ` : '';
   const line = `${prefix}${formatPartialRecovery(online, notification)}`;
+  publishImprovement(deps, cluster, goodSince, line);
+}
+
+/** One improvement is announced once, even if it both brings members back and mitigates or ends the incident. */
+function publishImprovement(deps: Writing<WatchDeps>, cluster: ClusterConfig, goodSince: number, line: string): void {
+  const said = deps.store.listTimeline({ cluster: cluster.name, kind: 'watch-said', from: goodSince });
+  if (said.some(({ says }) => says?.[0]?.code === 'over' && says[0].since === goodSince)) return;
   const entry = buildEntry(cluster, null, { code: 'over', since: goodSince }, line);
-  await publishEntries(deps, cluster, [{ ...entry, happenedAt: goodSince }]);
+  publishEntries(deps, cluster, [{ ...entry, happenedAt: goodSince }]);
 }
 
 /** Monitoring sees what a run has repaired within this time. */
@@ -181,29 +189,26 @@ function hasReportedReturn({ state, incident, endedAt }: Run, goodSince: number)
 }
 
 /** An incident that is left to users only gets a note. */
-async function publishMitigation(
-  deps: WatchDeps,
+function publishMitigation(
+  deps: Writing<WatchDeps>,
   cluster: ClusterConfig,
   notification: NotificationOfKind<'mitigated'>,
-): Promise<void> {
+): void {
   const incident = deps.store.findOpenIncident(cluster.name);
   if (incident === null) return;
-  const { goodSince } = notification;
   const why = formatAlertMitigated(notification);
-  await appendOnce(deps, [
-    { ...buildEntry(cluster, incident, { code: 'over', since: goodSince }, why), happenedAt: goodSince },
-  ]);
+  publishImprovement(deps, cluster, notification.goodSince, why);
   if (incident.state === 'mitigated' || loadIncidentRecord(deps.store, incident).isLeftToUsers) return;
   const attribution = { at: deps.clock.nowMs(), by: ACTOR };
-  await deps.store.changeIncident({ incident: incident.id, change: { kind: 'mitigate', why }, attribution });
+  deps.tx.changeIncident({ incident: incident.id, change: { kind: 'mitigate', why }, attribution });
 }
 
 /** Resolves the incident. One that is left to users only gets a note. */
-async function publishAllClear(
-  deps: WatchDeps,
+function publishAllClear(
+  deps: Writing<WatchDeps>,
   cluster: ClusterConfig,
   notification: NotificationOfKind<'over'>,
-): Promise<void> {
+): void {
   const incident = deps.store.findOpenIncident(cluster.name);
   if (incident === null) return;
   const owned = loadIncidentRecord(deps.store, incident);
@@ -216,17 +221,13 @@ async function publishAllClear(
   );
   if (!owned.isLeftToUsers) {
     const moment = { at: deps.clock.nowMs(), by: ACTOR };
-    await deps.store.changeIncident({
+    deps.tx.changeIncident({
       incident: incident.id,
       change: { kind: 'resolve', summary },
       attribution: moment,
     });
-    await withdrawRepairPlan(deps, cluster.name);
+    withdrawRepairPlan(deps, cluster.name);
     return;
   }
-  const note: NewTimelineEntry = {
-    ...buildEntry(cluster, incident, { code: 'over', since: notification.goodSince }, summary),
-    happenedAt: notification.goodSince,
-  };
-  await appendOnce(deps, [note]);
+  publishImprovement(deps, cluster, notification.goodSince, summary);
 }

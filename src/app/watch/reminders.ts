@@ -126,7 +126,9 @@ async function post(
   reminder: NewTimelineEntry,
   implied: readonly NewTimelineEntry[] = [],
 ): Promise<void> {
-  const [entry] = await deps.store.appendTimeline([reminder, ...implied], reminder.happenedAt);
-  if (entry !== undefined) await postEntry(deps, cluster, entry);
+  await deps.store.transaction((tx) => {
+    const [entry] = tx.appendTimeline([reminder, ...implied], reminder.happenedAt);
+    if (entry !== undefined) postEntry({ ...deps, tx }, cluster, entry);
+  });
   deps.outbox.kick();
 }

@@ -6,28 +6,30 @@ import { REMOVED_CLUSTER } from '../../messages/incidents/lifecycle.ts';
 import { closeRecord } from '../../domain/problems/advance.ts';
 import { INITIAL_WATCH_STATE } from '../../domain/watch/watch-state.ts';
 import type { ClusterName } from '../../domain/common/ids.ts';
-import { saveRecord, withRecordLock, loadRecord } from '../problems/stored-record.ts';
+import type { Writing } from '../../ports/store.ts';
+import { saveRecord, loadRecord } from '../problems/stored-record.ts';
 import { buildEndedEntries } from '../problems/record-entries.ts';
 import { serializeWatchState } from '../problems/stored-notices.ts';
 
 type Deps = Pick<AppDeps, 'store' | 'clock' | 'clusters' | 'outbox'>;
 
 /** Covers the clusters in `removed` and all that have an unresolved incident. Returns a line for each thing that has ended. */
-export async function closeRemovedClusters(
-  deps: Deps,
-  removed: readonly ClusterName[] = [],
-): Promise<readonly string[]> {
-  const { store, clock, clusters } = deps;
+export function closeRemovedClusters(deps: Deps, removed: readonly ClusterName[] = []): Promise<readonly string[]> {
+  return deps.store.transaction((tx) => closeClusters({ ...deps, tx }, removed));
+}
+
+function closeClusters(deps: Writing<Deps>, removed: readonly ClusterName[]): readonly string[] {
+  const { store, tx, clock, clusters } = deps;
   const incidents = store.listIncidents({ states: ['open', 'acknowledged', 'mitigated'] });
   const lines: string[] = [];
   for (const cluster of new Set([...removed, ...incidents.map((one) => one.cluster)])) {
     if (clusters.some(({ name }) => name === cluster)) continue;
-    await withRecordLock(store, cluster, () => closeProblems(deps, cluster));
-    await store.setMeta(META_KEYS.watchState(cluster), serializeWatchState(INITIAL_WATCH_STATE));
+    closeProblems(deps, cluster);
+    tx.setMeta(META_KEYS.watchState(cluster), serializeWatchState(INITIAL_WATCH_STATE));
     if (findWatchSetting(store, cluster).on === false) lines.push(REMOVED_CLUSTER.wasUnmonitored(cluster));
     const incident = incidents.find((one) => one.cluster === cluster);
     if (incident === undefined) continue;
-    await store.changeIncident({
+    tx.changeIncident({
       incident: incident.id,
       change: { kind: 'resolve', summary: REMOVED_CLUSTER.resolution(cluster) },
       attribution: { at: clock.nowMs(), by: 'lockstep' },
@@ -38,9 +40,9 @@ export async function closeRemovedClusters(
   return lines;
 }
 
-async function closeProblems(deps: Deps, cluster: ClusterName): Promise<void> {
+function closeProblems(deps: Writing<Deps>, cluster: ClusterName): void {
   const { record: before, members } = loadRecord(deps.store, cluster);
   const { record, ended } = closeRecord(before);
   const entries = buildEndedEntries({ cluster, at: deps.clock.nowMs(), since: null }, before, ended);
-  await saveRecord(deps, cluster, { record, members }, entries);
+  saveRecord(deps, cluster, { record, members }, entries);
 }

@@ -1,6 +1,6 @@
 /**
- * One monitoring pass over one cluster: probe, record changes, decide, notify and save the state. Notifications are
- * published before the state is saved and are idempotent, so a crash in between neither loses nor repeats one.
+ * One monitoring pass over one cluster: probe, record changes, decide, notify and save the state. The notifications
+ * and the state that records them are one commit, so a crash neither loses nor repeats one.
  */
 import { getPackaging } from '../../domain/observation/packaging.ts';
 import { noteRecorded, type RecordingFailure, reportUnrecorded } from './report-failure.ts';
@@ -18,7 +18,7 @@ import { listUpdateFindings } from '../../domain/watch/update-findings.ts';
 import { shouldPersistState, type WatchState, applyRestart, listFiringAlerts } from '../../domain/watch/watch-state.ts';
 import { raceWithAbort } from '../../ports/abortable.ts';
 import { META_KEYS } from '../../ports/meta-keys.ts';
-import { type Store, StoreError } from '../../ports/store.ts';
+import { type Store, StoreError, type Writing } from '../../ports/store.ts';
 import { postIncidentLog } from '../incident/incident-log.ts';
 import { publishNotification } from './publish-notification.ts';
 import type { UpdateChecker } from './update-checker.ts';
@@ -131,17 +131,22 @@ async function runPass(
     const recorded = await recordProbe(deps, cluster, diagnosis, observation);
     const { notifications, again, state } = decide(told, recorded);
     const hasAlert = notifications.some(({ kind }) => kind === 'trouble');
-    // An alert sets the severity itself, and an executing run stops instances on purpose.
-    if (!hasAlert && !conditions.isMuted && scope === null) await escalateForDownInstances(deps, cluster, recorded);
     const isAlertDue = notifications.some((one) => one.kind === 'trouble' && one.isNew);
     const shared = await correlateOutage(deps, cluster, { isAlertDue, stopping });
-    for (const one of notifications)
-      await publishNotification(deps, cluster, one.kind === 'trouble' && shared !== null ? { ...one, shared } : one);
-    if (hasAlert) await postIncidentLog(deps, cluster, diagnosis, stopping);
+    const writtenAt = await store.transaction((tx) => {
+      const writing = { ...deps, tx };
+      // An alert sets the severity itself, and an executing run stops instances on purpose.
+      if (!hasAlert && !conditions.isMuted && scope === null) escalateForDownInstances(writing, cluster, recorded);
+      for (const one of notifications)
+        publishNotification(writing, cluster, one.kind === 'trouble' && shared !== null ? { ...one, shared } : one);
+      return saveState(writing, cluster.name, before, state);
+    });
+    // The previous process may have ended before it had read the log for its last alert.
+    const mayLackLog = before.writtenAt === null && listFiringAlerts(state).length > 0;
+    if (hasAlert || mayLackLog) await postIncidentLog(deps, cluster, diagnosis, stopping);
     // Do not query the members for updates while a run is executing on them.
     if (!conditions.awaitsRun) updateChecker?.check(cluster, observation);
     deps.hostUpdates?.renewInBackground(cluster, observation);
-    const writtenAt = await saveState(deps, cluster.name, before, state);
     return { state, writtenAt, again, failure: await noteRecorded(deps, cluster, before.failure) };
   } catch (error) {
     if (!(error instanceof StoreError)) throw error;
@@ -165,16 +170,16 @@ function listAlertSamples(
 }
 
 /** Returns when the state was last saved. After a failure, every pass writes, to find out whether that works again. */
-async function saveState(
-  { store, clock }: WatchDeps,
+function saveState(
+  { tx, clock }: Writing<WatchDeps>,
   cluster: ClusterName,
   { state: saved, writtenAt, failure }: CachedWatchState,
   state: WatchState,
-): Promise<number> {
+): number {
   const now = clock.nowMs();
   const isRecent = writtenAt !== null && Math.abs(now - writtenAt) < FLUSH_MS && failure === undefined;
   if (isRecent && !shouldPersistState(saved, state)) return writtenAt;
-  await store.setMeta(META_KEYS.watchState(cluster), serializeWatchState(state));
+  tx.setMeta(META_KEYS.watchState(cluster), serializeWatchState(state));
   return now;
 }
 

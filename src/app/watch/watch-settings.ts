@@ -9,7 +9,7 @@ import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import type { Platform } from '../../domain/common/person.ts';
 import type { Mute } from '../../domain/watch/mute.ts';
 import { META_KEYS } from '../../ports/meta-keys.ts';
-import type { MetaEntry, Store } from '../../ports/store.ts';
+import type { Store, Transaction, Writing } from '../../ports/store.ts';
 import { isStandaloneConsole } from '../routing/card-addresses.ts';
 import type { WatchDeps } from './watch-deps.ts';
 
@@ -81,33 +81,26 @@ export function findWatchSetting(store: Pick<Store, 'getMeta'>, cluster: Cluster
   return restoredAt > (setting.onSince ?? 0) ? { ...setting, onSince: restoredAt } : setting;
 }
 
-export function toMetaEntry(cluster: ClusterName, setting: WatchSetting): MetaEntry {
-  return { key: META_KEYS.watchSetting(cluster), value: JSON.stringify(setting) };
-}
-
-export async function saveWatchSetting(
-  store: Pick<Store, 'setMeta'>,
-  cluster: ClusterName,
-  setting: WatchSetting,
-): Promise<void> {
-  const { key, value } = toMetaEntry(cluster, setting);
-  await store.setMeta(key, value);
+export function saveWatchSetting(tx: Transaction, cluster: ClusterName, setting: WatchSetting): void {
+  tx.setMeta(META_KEYS.watchSetting(cluster), JSON.stringify(setting));
 }
 
 /** Makes monitoring report the cluster's current problems again. */
-export async function reportAfresh(
-  { store, clock }: Pick<WatchDeps, 'store' | 'clock'>,
+export function reportAfresh(
+  { store, tx, clock }: Writing<Pick<WatchDeps, 'store' | 'clock'>>,
   cluster: ClusterName,
-): Promise<void> {
-  await saveWatchSetting(store, cluster, { ...findWatchSetting(store, cluster), onSince: clock.nowMs() });
+): void {
+  saveWatchSetting(tx, cluster, { ...findWatchSetting(store, cluster), onSince: clock.nowMs() });
 }
 
 /** A mute that stayed stored would apply again if the clock were set back. */
-export async function dropExpiredMute(
+export function dropExpiredMute(
   { store, clock }: Pick<WatchDeps, 'store' | 'clock'>,
   cluster: ClusterName,
 ): Promise<void> {
-  const setting = findWatchSetting(store, cluster);
-  if (setting.mutedUntil !== null && setting.mutedUntil <= clock.nowMs())
-    await saveWatchSetting(store, cluster, withoutMute(setting));
+  return store.transaction((tx) => {
+    const setting = findWatchSetting(store, cluster);
+    if (setting.mutedUntil !== null && setting.mutedUntil <= clock.nowMs())
+      saveWatchSetting(tx, cluster, withoutMute(setting));
+  });
 }

@@ -76,7 +76,7 @@ export async function admit(context: RunContext, run: Run, { entry, onPassed }: 
   }
   await grantLease(context, check.until);
   if (isFirst) await deps.failpoints.hit('before-running');
-  if ((await journal.read()).state === run.state) await onPassed?.();
+  if (journal.read().state === run.state) await onPassed?.();
   const transition = await journal.enterRunning({ from: run.state, entries: [entry()] });
   if (transition.hasChanged) return { kind: 'admitted', run: transition.run };
   await releaseUnlessRunning(context, run);

@@ -52,7 +52,7 @@ export async function awaitStart(context: RunContext): Promise<boolean> {
 }
 
 async function forecastIfWaiting(context: RunContext, forecast: ReturnType<typeof createForecaster>): Promise<void> {
-  const run = await context.journal.read();
+  const run = context.journal.read();
   const remainingMs = (run.plan.startsAt ?? 0) - context.deps.clock.nowMs();
   if (run.state !== 'approved' || remainingMs < LAST_FORECAST_MS) return;
   if (checkPrecedingUpgrade(context, run) !== null) return;
@@ -63,7 +63,7 @@ async function forecastIfWaiting(context: RunContext, forecast: ReturnType<typeo
 
 /** Returns the time until the start in ms, or null if the run is no longer waiting. */
 async function pollTimeUntilStart(context: RunContext): Promise<number | null> {
-  const run = await context.journal.read();
+  const run = context.journal.read();
   if (run.state !== 'approved') return null;
   const remainingMs = (run.plan.startsAt ?? 0) - context.deps.clock.nowMs();
   if (remainingMs > 0 && remainingMs <= REMINDER_LEAD_MS) await remindIfNeeded(context, run);

@@ -14,7 +14,9 @@ import { STEP_TYPES } from '../../lxd/steps.ts';
 import { formatFindingName } from '../../advice/finding-advice.ts';
 import { formatMeasuredDowntime } from '../../messages/runs/downtime.ts';
 import { formatMitigationReason } from '../../messages/runs/verification.ts';
-import type { RolledBackRun } from '../../ports/store.ts';
+import type { RunId } from '../../domain/common/ids.ts';
+import { transitionRun } from '../../domain/run/run-machine.ts';
+import type { Writing } from '../../ports/store.ts';
 import { loadRunStart } from '../admission/start-record.ts';
 import { loadInstanceRecord } from '../execution/stored-instance-record.ts';
 import { createJournal } from '../journal.ts';
@@ -71,21 +73,24 @@ export async function completeVerifiedRun(context: RunContext, { run, snapshot }
   // all members prunes them.
   if (listSkippedMembers(run.plan).length === 0 && state === 'succeeded') await pruneBackups(context);
   const leftovers = await releaseMembers(context, run);
-  const undone = run.plan.undoes === undefined ? null : deps.store.findRun(run.plan.undoes.run);
   const found = overrides.length === 0 ? remaining : [summarizeFindings(diagnosis.findings, getPackaging(diagnosis))];
   const notes = [...found, ...boots, ...instances, ...changes];
-  const transition = await journal.transition({
+  const ending = {
     from: ['running'],
     to: state,
     explanation: notes.length === 0 ? null : [...overrides, ...notes],
-    // Mark the incident as mitigated only. An operator or monitoring decides when it is resolved.
-    mitigates: verdict === null || verdict.state === 'open' ? null : formatMitigationReason(id, state),
-    undoes: undone === null ? null : buildRolledBackChange(context, undone),
     entries: [
       ...leftovers.map((one) => journal.entry('note', one)),
       journal.entry('verified', summary),
       journal.entry('run-ended', [{ code: 'ended', run: id, as: state, seconds }, ...summary, ...overrides]),
     ],
+  } as const;
+  const transition = await journal.transition(ending, (tx) => {
+    if (run.plan.undoes !== undefined) markRolledBack({ ...context, tx }, run.plan.undoes.run);
+    if (run.incident === null || verdict === null || verdict.state === 'open') return;
+    // Mark the incident as mitigated only. An operator or monitoring decides when it is resolved.
+    const change = { kind: 'mitigate', why: formatMitigationReason(id, state) } as const;
+    tx.changeIncident({ incident: run.incident, change, attribution: { at: journal.nowMs(), by: 'lockstep' } });
   });
   return transition.run;
 }
@@ -141,8 +146,19 @@ function reportUnheldDowngrade(plan: Plan): readonly RunEvent[] {
 }
 
 /** Builds the state change for the run that this run rolled back. */
-function buildRolledBackChange({ deps, id }: RunContext, undone: Run): RolledBackRun {
+/** A run whose state does not allow that is left as it is. */
+function markRolledBack({ deps, tx, journal, id }: Writing<RunContext>, undoneId: RunId): void {
+  const undone = deps.store.findRun(undoneId);
+  if (undone === null || !transitionRun(undone.state, 'rolled-back').ok) return;
   const explanation: readonly RunEvent[] = [{ code: 'undone', by: id }];
   const summary: readonly RunEvent[] = [{ code: 'stands', run: undone.id, as: 'rolled-back' }, ...explanation];
-  return { run: undone.id, explanation, entries: [createJournal(deps, undone).entry('run-ended', summary)] };
+  const entries = [createJournal(deps, undone).entry('run-ended', summary)];
+  tx.changeState({
+    run: undone.id,
+    from: [undone.state],
+    to: 'rolled-back',
+    at: journal.nowMs(),
+    explanation,
+    entries,
+  });
 }

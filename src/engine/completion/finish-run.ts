@@ -55,7 +55,7 @@ export async function pauseRun(
   { entries = [], next }: { readonly entries?: readonly NewTimelineEntry[]; readonly next?: RunEvent } = {},
 ): Promise<Run> {
   const { journal, id } = context;
-  const run = await context.journal.read();
+  const run = context.journal.read();
   const patches = await removeOwnPatch(context, run);
   const timers = await stopTimers(context, listPreparedMembers(run));
   const [instances, advice = adviseAfterPause(run, why)] = await inspectInstances(context, run, why);

@@ -45,7 +45,9 @@ export async function pruneBackups(context: RunContext): Promise<void> {
   if (due.length === 0) return;
   const members = cluster.members.map(({ name }) => name);
   const failedMembers = await deps.leaseClient.pruneBackups(cluster, members, due);
-  await journal.note([journal.entry('note', { code: 'pruned', runs: due, left: failedMembers })]);
-  if (failedMembers.length > 0) return;
-  for (const run of due) await deps.store.setMeta(META_KEYS.backupsPruned(run), String(deps.clock.nowMs()));
+  const now = deps.clock.nowMs();
+  await deps.store.transaction((tx) => {
+    tx.appendTimeline([journal.entry('note', { code: 'pruned', runs: due, left: failedMembers })], now);
+    for (const run of failedMembers.length > 0 ? [] : due) tx.setMeta(META_KEYS.backupsPruned(run), String(now));
+  });
 }

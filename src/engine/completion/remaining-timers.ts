@@ -15,13 +15,13 @@ export function listRunningTimers({ explanation }: Run): readonly MemberName[] {
 
 export async function stopRemainingTimers(context: RunContext): Promise<Run> {
   const { deps, cluster, id, journal } = context;
-  const found = await journal.read();
+  const found = journal.read();
   const members = [...new Set(listRunningTimers(found))];
   if (members.length === 0) return found;
   const left = await deps.leaseClient.setTimers(cluster, members, id, 'stop');
   const stopped = members.filter((member) => !left.includes(member));
   // The run may have been aborted in the meantime.
-  const run = await journal.read();
+  const run = journal.read();
   if (stopped.length === 0 || (run.state !== 'paused' && run.state !== 'aborted')) return run;
   const events = run.explanation ?? [];
   // The member has also missed the cleanup of an abort, and would refuse the next upgrade until it has had it.

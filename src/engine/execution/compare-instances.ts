@@ -90,7 +90,7 @@ async function readUntilJudged(context: RunContext, { send, waitS }: ReadingStep
     } else if (sent.kind === 'not-sent' && !sent.retriable) return sent;
     else if (isLast) return { ...sent, kind: 'failed' };
     await timers.sleep(READING_INTERVAL_MS, context.draining);
-    if (context.draining.aborted || (await context.journal.read()).abortRequestedBy !== null) {
+    if (context.draining.aborted || context.journal.read().abortRequestedBy !== null) {
       return toResult('unknown', { code: 'unseen' });
     }
   }

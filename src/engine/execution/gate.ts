@@ -97,9 +97,9 @@ export async function awaitGate(context: RunContext, run: Run, step: Step): Prom
   let faultySince: number | undefined;
   for (;;) {
     const snapshot = await joinProbe(context, run, step);
-    const record = await updateInstanceRecord(deps.store, await journal.read(), snapshot.observation);
+    const record = await updateInstanceRecord(deps.store, journal.read(), snapshot.observation);
     const now = deps.clock.monotonicMs();
-    if (draining.aborted || (await journal.read()).abortRequestedBy !== null) return { kind: 'interrupted' };
+    if (draining.aborted || journal.read().abortRequestedBy !== null) return { kind: 'interrupted' };
     const waitedMs = now - (closedAt ?? now);
     const input = { ...buildPlanInput(context, run, snapshot), approved: run.plan, gateWaitedMs: waitedMs };
     if (candidates !== undefined) await recordRebootCauses(context, candidates, input);
@@ -113,7 +113,7 @@ export async function awaitGate(context: RunContext, run: Run, step: Step): Prom
       if (why !== null) return { kind: 'closed', why: [why] };
     }
     const blockers = findBlockers(context, run, step, input);
-    const unmet = gate?.checksInstances ? await checkStoppedMembers(context, snapshot, record) : [];
+    const unmet = gate?.checksInstances ? checkStoppedMembers(context, snapshot, record) : [];
     const isOpen = blockers.length + unmet.length === 0;
     // Accepting a held update is of no use to a run whose first host has gone back.
     if (gate?.isCheckpoint && (isOpen || blockers.some(isHeldUpdate))) {
@@ -173,12 +173,12 @@ function findBlockers(
  * Checks the instances of the members whose daemon the run has already stopped. If a host has rebooted and its daemon
  * waits for the others, its instances cannot start before the run has gone on, so the final verification judges them.
  */
-async function checkStoppedMembers(
+function checkStoppedMembers(
   context: RunContext,
   { observation, diagnosis }: RunSnapshot,
   instances: RunInstanceRecord,
-): Promise<readonly UnmetCondition[]> {
-  const run = await context.journal.read();
+): readonly UnmetCondition[] {
+  const run = context.journal.read();
   const stops = listRunSteps(run).filter(
     ({ call, record }) => getStepTraits(call.kind).stopsDaemon && record.state === 'done',
   );
@@ -208,6 +208,6 @@ function explainShutdownDelay(input: StrategyInput, { member, call }: Step): rea
 
 /** Shows on the run's card what it is waiting for. Whatever ends the run, or pauses it, replaces that. */
 export async function showWait({ journal }: RunContext, explanation: readonly RunEvent[] | null): Promise<void> {
-  const shown = (await journal.read()).explanation;
+  const shown = journal.read().explanation;
   if (canonicalJson(shown) !== canonicalJson(explanation)) await journal.explainProgress(explanation);
 }

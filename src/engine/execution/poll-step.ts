@@ -45,7 +45,7 @@ export async function pollStep(context: RunContext, run: Run, step: Step, limitM
     if (kind === 'done' || kind === 'failed') return { kind, run: await record(kind, note, output) };
     if (kind === 'not-done') return { kind, run: await record('unknown', { code: 'looked', look: note }, output) };
     const needsOperator = note.code === 'look-rejected' || note.code === 'host-key';
-    if (needsOperator || (await journal.read()).abortRequestedBy !== null) {
+    if (needsOperator || journal.read().abortRequestedBy !== null) {
       return { kind: 'unknown', run: await record('unknown', note, output) };
     }
     if (deps.clock.monotonicMs() >= deadline) {

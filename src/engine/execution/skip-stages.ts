@@ -13,7 +13,7 @@ export async function skipStages(
   stage: PlanStage,
   reasons: ReadonlyMap<MemberName, SkipReason>,
 ): Promise<{ readonly kind: 'skipped' }> {
-  const run = await journal.read();
+  const run = journal.read();
   // A parallel step may have found a reboot due with a later probe, and begun. The caller then runs the others.
   if (getStageDecision(run, stage) === 'runs') return { kind: 'skipped' };
   const stages = listCoveredStages(run.plan, stage);

@@ -41,7 +41,7 @@ export async function verifyRun(context: RunContext, run: Run): Promise<RunOutco
   const times = { begun: deps.clock.monotonicMs(), allReady: Infinity };
   let history = createVerifyHistory(start);
   for (;;) {
-    const current = await context.journal.read();
+    const current = context.journal.read();
     if (draining.aborted) return { kind: 'as-it-is', run: current };
     if (current.abortRequestedBy !== null) return { kind: 'aborted', run: current };
     const probedAt = deps.clock.monotonicMs();
@@ -77,7 +77,7 @@ export async function verifyRun(context: RunContext, run: Run): Promise<RunOutco
       const result = await runSteps(context, current, due);
       if (result.kind === 'done') continue;
       if (result.kind === 'closed') return { kind: 'paused', why: result.why };
-      const after = await context.journal.read();
+      const after = context.journal.read();
       if (draining.aborted || after.abortRequestedBy !== null || !hasLease(context)) continue;
       return buildStepFailureOutcome(after, due);
     }

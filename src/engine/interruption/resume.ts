@@ -35,7 +35,7 @@ import { reportRebootCauses } from '../execution/reboot-causes.ts';
 import { reportUnusedKernels } from '../execution/updated-hosts.ts';
 
 export async function applyOperatorDecision(context: RunContext, request: ResumeRequest): Promise<Run> {
-  const run = await context.journal.read();
+  const run = context.journal.read();
   if (run.state !== 'paused' || !acceptsDecision(run, request)) return run;
   if (request.onlyLight === true && requiresApprover(STEP_TYPES, run, request)) return run;
   const open = selectSteps(run, request);

@@ -13,7 +13,7 @@ import { pauseRun } from '../completion/finish-run.ts';
 
 /** Pauses or ends the run of a failed worker. Rejects if the run's new state cannot be written to the database. */
 export async function handleWorkerFailure(context: RunContext, cause: unknown): Promise<Run> {
-  const run = await context.journal.read();
+  const run = context.journal.read();
   const problem = cause instanceof StoreError ? cause.problem.text : null;
   const why: readonly RunEvent[] = [{ code: 'worker-lost', problem, wasRunning: run.state === 'running' }];
   if (run.state === 'approved') return stopWithoutCleanup(context, run, 'stale', [...why, { code: 'nothing-changed' }]);

@@ -90,9 +90,13 @@ async function leaveOutUnwritable(
     return { kind: 'refused', reasons: unwritable };
   const stored = loadUnlockedMembers(context, run);
   if (stored.join() === unlocked.join()) return held;
-  await deps.store.setMeta(META_KEYS.unlockedMembers(run.id), unlocked.join());
   const added = unwritable.filter(({ member }) => !stored.includes(member));
-  if (added.length > 0) await journal.note([journal.entry('note', { code: 'text', text: formatUnlocked(added) })]);
+  const entries = added.length === 0 ? [] : [journal.entry('note', { code: 'text', text: formatUnlocked(added) })];
+  await deps.store.transaction((tx) => {
+    tx.setMeta(META_KEYS.unlockedMembers(run.id), unlocked.join());
+    tx.appendTimeline(entries, deps.clock.nowMs());
+  });
+  deps.onChange();
   return held;
 }
 
@@ -192,7 +196,7 @@ export async function releaseLease(
 
 /** Keeps the lease if a concurrent caller has already started the run. */
 export async function releaseUnlessRunning(context: RunContext, run: Run): Promise<readonly RunEvent[]> {
-  return (await context.journal.read()).state === 'running' ? [] : releaseLease(context, run);
+  return context.journal.read().state === 'running' ? [] : releaseLease(context, run);
 }
 
 /** Returns the note on a paused run's card that says until when other installations are locked out. */

@@ -35,6 +35,7 @@ import { createManualTimers } from '../../support/ssh/system.ts';
 import { remindOfPausedRun } from '../../../src/app/watch/reminders.ts';
 import { loadRecord } from '../../../src/app/problems/stored-record.ts';
 import { findWatchState } from '../../../src/app/problems/stored-notices.ts';
+import { interceptWrites } from '../../support/sqlite/intercept-writes.ts';
 
 const CLUSTER = { ...aCluster(), watchEveryMs: 60_000, channels: { slack: 'C1', discord: null } };
 const HEALTHY = buildObservation({ members: threeMemberSpecs({}) });
@@ -145,7 +146,7 @@ test('opens one incident at the second failed probe, explains it in the thread a
 test('posts each return of a dead member, even during a run', async () => {
   const fixture = createFixture();
   const { store } = fixture;
-  store.findActiveRun = async () => aRun({ state: 'running' });
+  store.findActiveRun = () => aRun({ state: 'running' });
   const returned = buildRecovered({ daemon: 'waiting' });
   for (const observation of [returned, returned, returned, buildRecovered(), returned, returned]) {
     fixture.observation = withDeclared(observation, ['m2', 'm3'], { at: Number.MAX_SAFE_INTEGER });
@@ -331,7 +332,7 @@ test.each([
   ['a member that the upgrade has not reached', buildRun('upgrade', UPGRADE, 0), stopped('m1'), ['daemon-down']],
 ])('during a run, decides about an outage of %s', async (_, run, observation, reported) => {
   const fixture = createFixture();
-  fixture.store.findActiveRun = async () => run;
+  fixture.store.findActiveRun = () => run;
   fixture.observation = observation;
   for (let probeIndex = 0; probeIndex < 3; probeIndex += 1) await fixture.probe();
   expect(fixture.store.listTimeline({ kind: 'watch-said' }).map(({ finding }) => finding)).toEqual(reported);
@@ -343,7 +344,7 @@ test.for([
   ['paused', /sudo /],
 ])('an alert during a %s reboot ends with the advice that is safe then', async ([state, advice]) => {
   const fixture = createFixture();
-  fixture.store.findActiveRun = async () => buildRun('reboot', REBOOT, 0, state);
+  fixture.store.findActiveRun = () => buildRun('reboot', REBOOT, 0, state);
   fixture.observation = stopped('m1');
   for (let probeIndex = 0; probeIndex < 3; probeIndex += 1) await fixture.probe();
   const [{ text }] = fixture.store.listTimeline({ kind: 'watch-said' });
@@ -362,7 +363,7 @@ test.for([
   for (let probeIndex = 0; probeIndex < 3; probeIndex += 1) await fixture.probe();
   const { id } = fixture.store.findOpenIncident(CLUSTER.name);
   const run = buildRun('restart', steps, Number(steps === REBOOT), 'paused');
-  fixture.store.findActiveRun = async () => ({ ...run, incident: isOwn ? id : null });
+  fixture.store.findActiveRun = () => ({ ...run, incident: isOwn ? id : null });
   fixture.observation = stopped('m2');
   for (let probeIndex = 0; probeIndex < 3; probeIndex += 1) await fixture.probe();
   const entries = fixture.store.listTimeline({ kind: 'watch-said' });
@@ -378,7 +379,7 @@ test.for([
   fixture.observation = off('m2');
   for (let probeIndex = 0; probeIndex < 3; probeIndex += 1) await fixture.probe();
   const { id } = fixture.store.findOpenIncident(CLUSTER.name);
-  fixture.store.findActiveRun = async () => ({ ...buildRun(strategy, ['reload m1'], 0, 'paused'), incident: id });
+  fixture.store.findActiveRun = () => ({ ...buildRun(strategy, ['reload m1'], 0, 'paused'), incident: id });
   fixture.observation = stopped('m1');
   for (let probeIndex = 0; probeIndex < 3; probeIndex += 1) await fixture.probe();
   const entries = fixture.store.listTimeline({ kind: 'watch-said' });
@@ -390,7 +391,7 @@ test('reminds the channel of a paused run at growing intervals, and starts again
   const fixture = createFixture();
   const { deps, store } = fixture;
   const run = aRun({ state: 'paused' });
-  store.findActiveRun = async () => run;
+  store.findActiveRun = () => run;
   const start = deps.clock.nowMs();
   for (const hours of [42, 1]) {
     await store.appendTimeline([anEntry('paused', { kind: 'run-paused', run: run.id })], deps.clock.nowMs());
@@ -449,11 +450,11 @@ test('records revision changes and gaps in monitoring as separate timeline entri
 
 test("probes a cluster only while monitoring is on, and lets the user's setting override the configuration", async () => {
   const fixture = createFixture();
-  await saveWatchSetting(fixture.store, CLUSTER.name, { ...SETTING, on: false });
+  await fixture.store.transaction((tx) => saveWatchSetting(tx, CLUSTER.name, { ...SETTING, on: false }));
   const monitor = startWatch(fixture.deps);
   for (let turn = 0; turn < 20; turn += 1) await new Promise((resolve) => setImmediate(resolve));
   expect(fixture.probes).toBe(0);
-  await saveWatchSetting(fixture.store, CLUSTER.name, { ...SETTING, on: true });
+  await fixture.store.transaction((tx) => saveWatchSetting(tx, CLUSTER.name, { ...SETTING, on: true }));
   for (let turn = 0; turn < 200 && fixture.probes < 3; turn += 1) await new Promise((resolve) => setImmediate(resolve));
   await monitor.stop();
   const probesAtStop = fixture.probes;
@@ -588,9 +589,10 @@ test('with a full disk, tells the channel once, still reports an outage, and ope
   };
   await fixture.probe();
   const working = { ...store };
-  for (const method of ['setMeta', 'appendTimeline', 'openIncident'])
-    store[method] = () =>
-      Promise.reject(new StoreError({ code: 'data-full', text: 'The disk is full.', next: 'Free some space.' }));
+  const full = interceptWrites(working, () => {
+    throw new StoreError({ code: 'data-full', text: 'The disk is full.', next: 'Free some space.' });
+  });
+  Object.assign(store, full);
   fixture.observation = stopped('m2');
   for (let probeIndex = 0; probeIndex < 6; probeIndex += 1) await fixture.probe();
   Object.assign(store, working);
@@ -607,7 +609,9 @@ test('a mute that has ended does not return if the clock is set back', async () 
   const fixture = createFixture();
   const { deps, store } = fixture;
   const start = deps.clock.nowMs();
-  await saveWatchSetting(store, CLUSTER.name, { ...SETTING, on: true, mutedUntil: start + 1000 });
+  await store.transaction((tx) =>
+    saveWatchSetting(tx, CLUSTER.name, { ...SETTING, on: true, mutedUntil: start + 1000 }),
+  );
   await dropExpiredMute(deps, CLUSTER.name);
   expect(isMuted(findWatchSetting(store, CLUSTER.name), start)).toBe(true);
   fixture.advance(1000);
@@ -653,7 +657,7 @@ test.for([
   const fixture = createFixture();
   const samples = [];
   fixture.deps.metrics = { recordProbe: () => undefined, recordAlerts: (sample) => samples.push(sample) };
-  fixture.store.findActiveRun = async () => run;
+  fixture.store.findActiveRun = () => run;
   fixture.observation = stopped('m2');
   await fixture.probe(setting);
   expect(samples).toMatchObject([expected]);

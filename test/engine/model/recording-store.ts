@@ -3,36 +3,41 @@ import type { RunId } from '../../../src/domain/common/ids.ts';
 import type { Run, RunState } from '../../../src/domain/run/run.ts';
 import type { TimelineEntry } from '../../../src/domain/timeline/timeline.ts';
 import type { Store } from '../../../src/ports/store.ts';
+import { interceptWrites, withTransaction } from '../../support/sqlite/intercept-writes.ts';
 import type { Event } from './events.ts';
+
+interface Write {
+  readonly name: string;
+  readonly input: unknown;
+  readonly result: unknown;
+}
 
 /** `states` holds the last logged state of each run. Like the store, it outlives a simulated process. */
 export function createRecordingStore(store: Store, events: Event[], states: Map<RunId, RunState>): Store {
-  /**
-   * The in-memory and on-disk stores both commit synchronously, so the reads issued right after the call see this
-   * commit and no later one.
-   */
-  async function record<T>(
-    runId: RunId | null,
-    work: () => Promise<T>,
-    getRuns: (value: T) => readonly Run[] | Promise<readonly Run[]>,
-  ): Promise<T> {
-    const from = runId === null ? null : (states.get(runId) ?? null);
-    const before = store.timelineHead();
-    const working = work();
-    const after = store.listTimeline({});
-    const value = await working;
-    const sequence = before?.sequence ?? 0;
-    logChanges(
-      from,
-      await getRuns(value),
-      after.filter((entry) => entry.sequence > sequence),
-    );
-    return value;
+  /** The writes of the transaction that is being committed. */
+  let writes: Write[] = [];
+  const { transaction } = interceptWrites(store, (name, [input], write) => {
+    const result = write();
+    writes.push({ name, input, result });
+    return result;
+  });
+
+  function logWrite({ name, input, result }: Write, entries: readonly TimelineEntry[]): void {
+    if (name === 'draftRun' || name === 'changeState') logChanges(result.ok ? [result.value] : [], entries);
+    if (name === 'decide') logChanges([result.run], entries);
+    if (name === 'expireRuns') logChanges(result, entries);
+    if (name === 'requestAbort') events.push({ kind: 'abort-asked', run: input.run });
+    if (name === 'recordIntent' && result.ok)
+      events.push({ kind: 'intent', run: input.run, step: `${input.step.replace(/^\d+-/, '')}@${input.member}` });
+    for (const says of name === 'appendTimeline' ? input.flatMap((entry) => entry.says ?? []) : []) {
+      if (says.code === 'reapproved')
+        events.push({ kind: 'reapproved', run: says.run, by: says.by, isBreakGlass: says.glass !== null });
+    }
   }
 
-  function logChanges(from: RunState | null, runs: readonly Run[], entries: readonly TimelineEntry[]): void {
+  function logChanges(runs: readonly Run[], entries: readonly TimelineEntry[]): void {
     for (const run of runs) {
-      const previous = states.get(run.id) ?? from;
+      const previous = states.get(run.id) ?? null;
       const isReentered =
         run.state === 'running' && entries.some(({ kind }) => kind === 'run-resumed' || kind === 'run-started');
       if (previous === run.state && !isReentered) continue;
@@ -42,57 +47,15 @@ export function createRecordingStore(store: Store, events: Event[], states: Map<
     }
   }
 
-  return {
-    ...store,
-    draftRun: (draft) =>
-      record(
-        null,
-        () => store.draftRun(draft),
-        (drafted) => (drafted.ok ? [drafted.value] : []),
-      ),
-    decide: (input) =>
-      record(
-        input.run,
-        () => store.decide(input),
-        ({ run }) => [run],
-      ),
-    expireRuns: (now) =>
-      record(
-        null,
-        () => store.expireRuns(now),
-        (runs) => runs,
-      ),
-    changeState(change) {
-      let undone: Promise<Run | null> = Promise.resolve(null);
-      return record(
-        change.run,
-        () => {
-          const changed = store.changeState(change);
-          if (change.undoes !== undefined) undone = store.findRun(change.undoes.run);
-          return changed;
-        },
-        // Log the rolled-back run first, because the invariant requires the rollback run to still be running at that
-        // point.
-        async (changed) => [await undone, changed.ok ? changed.value : null].filter((run) => run !== null),
-      );
-    },
-    async recordIntent(change) {
-      const intended = await store.recordIntent(change);
-      if (!intended.ok) return intended;
-      events.push({ kind: 'intent', run: change.run, step: `${change.step.replace(/^\d+-/, '')}@${change.member}` });
-      return intended;
-    },
-    appendTimeline(entries, at) {
-      for (const says of entries.flatMap((entry) => entry.says ?? [])) {
-        if (says.code === 'reapproved')
-          events.push({ kind: 'reapproved', run: says.run, by: says.by, isBreakGlass: says.glass !== null });
-      }
-      return store.appendTimeline(entries, at);
-    },
-    async requestAbort(input) {
-      const run = await store.requestAbort(input);
-      events.push({ kind: 'abort-asked', run: input.run });
-      return run;
-    },
-  };
+  // The store commits synchronously, so the entries that are read right after the call are those of this commit.
+  return withTransaction(store, (work) => {
+    const after = store.timelineHead()?.sequence ?? 0;
+    writes = [];
+    const committed = transaction(work);
+    const entries = store.listTimeline({ after });
+    // The invariant requires a rollback to be still running when the other run is logged as rolled back.
+    const isRollback = ({ input }: Write): number => Number(input?.to === 'rolled-back');
+    for (const write of writes.toSorted((a, b) => isRollback(b) - isRollback(a))) logWrite(write, entries);
+    return committed;
+  });
 }

@@ -264,50 +264,6 @@ export function incidentContract(get: () => Store): void {
     expect(get().listIncidents({})).toEqual([]);
   });
 
-  test('marks the incident as mitigated in the same commit in which its run succeeds', async () => {
-    await get().draftRun(aDraft(aRun({ state: 'running' }), { incident: anOpenRequest() }));
-    const change = { run: RUN_A, at: T0 + 9, explanation: null, entries: [anEntry('done', { run: RUN_A })] };
-    await get().changeState({ ...change, from: ['running'], to: 'succeeded', mitigates: 'in step' });
-    expect(get().findIncident(INCIDENT_A)).toMatchObject({
-      state: 'mitigated',
-      mitigated: { at: T0 + 9, by: 'lockstep' },
-    });
-    expect((await kinds()).slice(-2)).toEqual(['note', 'incident-mitigated']);
-  });
-
-  test('marks a run as rolled back in the same commit in which the rollback succeeds, unless it is already rolled back', async () => {
-    const other = (id: string) => aDraft(aRun({ id: id as never, cluster: OTHER, state: 'succeeded' }));
-    await get().draftRun(other('rsucces'));
-    await get().draftRun(aDraft(aRun({ state: 'running' })));
-    const undoes = {
-      run: 'rsucces' as never,
-      explanation: textExplanation('undone'),
-      entries: [anEntry('it is rolled back')],
-    };
-    const change = { run: RUN_A, at: T0 + 9, explanation: null, entries: [anEntry('done')] };
-    await get().changeState({ ...change, from: ['paused'], to: 'aborted', undoes });
-    expect(get().findRun('rsucces' as never)?.state).toBe('succeeded');
-    await get().changeState({ ...change, from: ['running'], to: 'succeeded', undoes });
-    expect(get().findRun('rsucces' as never)).toMatchObject({
-      state: 'rolled-back',
-      explanation: textExplanation('undone'),
-    });
-    expect(
-      get()
-        .listTimeline({})
-        .slice(-2)
-        .map(({ text }) => text),
-    ).toEqual(['it is rolled back', 'done']);
-    await get().draftRun(aDraft(aRun({ id: 'rbbbbbb' as never, state: 'running' })));
-    await get().changeState({ ...change, run: 'rbbbbbb' as never, from: ['running'], to: 'succeeded', undoes });
-    expect(
-      get()
-        .listTimeline({})
-        .slice(-1)
-        .map(({ text }) => text),
-    ).toEqual(['done']);
-  });
-
   test('assigns cluster entries to the open incident and run entries to the incident of the run', async () => {
     await get().appendTimeline([anEntry('before')], T0);
     await get().draftRun(aDraft(aRun({ state: 'running' }), { incident: anOpenRequest() }));

@@ -21,6 +21,34 @@ export function timelineContract(get: () => Store): void {
     expect(get().findTimelineEntry(4)).toBeNull();
   });
 
+  test('commits the writes of a transaction together, and shows them to its own reads', async () => {
+    const seen = await get().transaction((tx) => {
+      tx.setMeta('key', 'value');
+      tx.appendTimeline([anEntry('one')], T0);
+      return [get().getMeta('key'), get().timelineHead()?.sequence];
+    });
+    expect(seen).toEqual(['value', 1]);
+    expect([get().getMeta('key'), get().timelineHead()?.sequence]).toEqual(seen);
+  });
+
+  test('rolls back all writes of a transaction that fails, and its changes in memory', async () => {
+    const reverted: string[] = [];
+    const failing = get().transaction((tx) => {
+      tx.setMeta('key', 'value');
+      tx.appendTimeline([anEntry('one')], T0);
+      for (const name of ['first', 'second']) tx.onRollback(() => reverted.push(name));
+      throw new Error('no way');
+    });
+    await expect(failing).rejects.toThrow('no way');
+    expect([get().getMeta('key'), get().timelineHead(), reverted]).toEqual([null, null, ['second', 'first']]);
+  });
+
+  test('refuses a single write inside a transaction, which would seem to be committed', async () => {
+    const { inner } = await get().transaction(() => ({ inner: get().setMeta('key', 'value').catch(String) }));
+    expect(await inner).toContain('cannot be nested');
+    expect(get().getMeta('key')).toBeNull();
+  });
+
   test('adds the entries of a drafted run to the same chain as appended entries', async () => {
     await get().appendTimeline([anEntry('before')], T0);
     await get().draftRun(aDraft());

@@ -90,7 +90,9 @@ export function findLastData(lines: readonly Line[], kind: string) {
 /** Monitoring would begin at a random time in the test's first minute. */
 async function turnMonitoringOff(dataDir: string): Promise<void> {
   const store = openStore({ dataDir, command: 'test', clock: createClock() }).value;
-  await saveWatchSetting(store, requireClusterName('rehearsal'), { on: false, mutedUntil: null, by: null });
+  await store.transaction((tx) =>
+    saveWatchSetting(tx, requireClusterName('rehearsal'), { on: false, mutedUntil: null, by: null }),
+  );
   await store.close();
 }
 

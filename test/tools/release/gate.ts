@@ -124,6 +124,7 @@ const STORIES = {
     'a restart does not',
     'an upgrade does not',
   ],
+  'test/app/fleet/kills.integration.test.ts': ['a second one crashes', 'a run is approved'],
   'test/app/fleet/host-rollout.integration.test.ts': [
     'has not come back',
     'the installation has failed on staging',
