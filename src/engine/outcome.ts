@@ -4,8 +4,7 @@
  */
 import type { Run, StepRecord } from '../domain/run/run.ts';
 import type { RunEvent } from '../domain/timeline/event-payloads.ts';
-import { findStepType } from '../domain/plan/step-type.ts';
-import { STEP_TYPES } from '../lxd/steps.ts';
+import { getStepTraits } from '../domain/plan/step-table.ts';
 import { formatStepTitle } from '../messages/plans/stages.ts';
 import { listRunSteps, type RunStep } from '../domain/run/steps.ts';
 import type { UnmetCondition } from '../domain/verification/index.ts';
@@ -63,17 +62,17 @@ export function buildStepFailureOutcome(
     .filter(({ key, record }) => tried.has(key) && record.state !== 'done')
     .map(({ record }) => record);
   const why = [...failing.map((record) => toOpenStepEvent(run, record)), ...causes];
-  const mayClear = steps.some((step) => findStepType(STEP_TYPES, step)?.mayFailTransiently);
+  const mayClear = steps.some((step) => getStepTraits(step.call.kind).mayFailTransiently);
   const isUnknown = failing.some(({ state }) => state === 'unknown');
   const isRejected = failing.some(({ note }) => note?.code === 'rejected');
-  return mayClear || isUnknown || isRejected || hasSentChange(STEP_TYPES, run)
+  return mayClear || isUnknown || isRejected || hasSentChange(run)
     ? { kind: 'paused', why }
     : { kind: 'failed', run, why };
 }
 
 export function buildLeaseFailureOutcome(run: Run, { kind, reasons: why }: LeaseLost | LeaseRefused): RunOutcome {
   if (kind === 'refused') return { kind: 'paused', why };
-  const remedy = hasSentChange(STEP_TYPES, run) ? 'new-approval' : 'new-plan';
+  const remedy = hasSentChange(run) ? 'new-approval' : 'new-plan';
   return { kind: 'denied', run, denied: { kind: 'denied', why, remedy } };
 }
 

@@ -5,7 +5,7 @@ import type { Plan } from '../domain/plan/plan.ts';
 import type { CompiledStep, PlanStep } from '../domain/plan/step.ts';
 import { buildCall, type CallArguments, extendCall, formatCall } from './call.ts';
 import { getCodeHash } from './program.ts';
-import { STEP_TYPES, type StepType } from './steps.ts';
+import { buildStepArguments } from './steps.ts';
 
 const CHECK_TIMEOUT_S = 150;
 
@@ -25,15 +25,10 @@ export function compilePlan(plan: Pick<Plan, 'stages'>): readonly CompiledStep[]
 /** Builds the call that performs the step, with whatever code the member has. */
 export function buildStepCall({ call, timeoutMs }: Pick<PlanStep, 'call' | 'timeoutMs'>): MemberCall {
   const timeout = Math.max(1, Math.ceil(timeoutMs / 1000));
-  return buildCall(call.kind, { ...buildArguments(call), timeout });
+  return buildCall(call.kind, { ...buildStepArguments(call), timeout });
 }
 
 /** Builds the call of the read-only postcondition check, which tells afterwards whether the step took effect. */
 export function buildCheckCall({ call }: Pick<PlanStep, 'call'>): MemberCall {
-  return buildCall(call.kind, { mode: 'check', ...buildArguments(call), timeout: CHECK_TIMEOUT_S });
-}
-
-function buildArguments(params: StepParams): CallArguments {
-  const stepType: StepType = STEP_TYPES[params.kind];
-  return stepType.buildArguments(params);
+  return buildCall(call.kind, { mode: 'check', ...buildStepArguments(call), timeout: CHECK_TIMEOUT_S });
 }

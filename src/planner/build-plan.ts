@@ -3,7 +3,8 @@ import type { MemberName } from '../domain/common/ids.ts';
 import type { StepParams } from '../domain/plan/step-kinds.ts';
 import type { Baseline } from '../domain/plan/baseline.ts';
 import type { Plan } from '../domain/plan/plan.ts';
-import type { StepTraits, StepTraitsByKind } from '../domain/plan/step-type.ts';
+import { STEP_TABLE } from '../domain/plan/step-table.ts';
+import type { StepTraits } from '../domain/plan/step-type.ts';
 import type { PlanStage, PlanStep } from '../domain/plan/step.ts';
 import {
   type PlannerContext,
@@ -35,12 +36,12 @@ const NO_EFFECTS: PlanEffects = {
 };
 
 /** Requires that the request has no blockers. */
-export function buildPlan(context: PlannerContext, request: ProcedureRequest, stepTypes: StepTraitsByKind): Plan {
+export function buildPlan(context: PlannerContext, request: ProcedureRequest): Plan {
   const { input } = context;
   const rules = getRules(request);
   const stored = storeRequest(context, request);
   const drafts = rules.stages(context, request);
-  const stages = numberStages(stepTypes, drafts);
+  const stages = numberStages(drafts);
   const effects = { ...NO_EFFECTS, ...rules.effects?.(context, request) };
   const { instancesPolicy = 'keep', ...fields } = rules.fields?.(context, request) ?? {};
   const { keep, olderThanMs } = input.cluster.backups;
@@ -119,19 +120,19 @@ function findHealingChange(stages: readonly PlanStage[]): Pick<Plan, 'healingS'>
  * Converts stage drafts to numbered stages, dropping empty stages first. Each step gets its retry semantics and timeout
  * from its step type.
  */
-function numberStages(stepTypes: StepTraitsByKind, drafts: readonly StageDraft[]): readonly PlanStage[] {
+function numberStages(drafts: readonly StageDraft[]): readonly PlanStage[] {
   return drafts
     .filter(({ members }) => members.length > 0)
     .map(({ members, paramsFor, after, gate, ifRebootDue }, index) => ({
-      steps: members.map((member) => buildStep(stepTypes, index + 1, member, paramsFor(member))),
+      steps: members.map((member) => buildStep(index + 1, member, paramsFor(member))),
       ...(after === undefined ? {} : { after }),
       ...(gate === undefined ? {} : { gate }),
       ...(ifRebootDue === undefined ? {} : { ifRebootDue }),
     }));
 }
 
-function buildStep(stepTypes: StepTraitsByKind, stage: number, member: ReachedMember, params: StepParams): PlanStep {
-  const stepType: StepTraits = stepTypes[params.kind];
+function buildStep(stage: number, member: ReachedMember, params: StepParams): PlanStep {
+  const stepType: StepTraits = STEP_TABLE[params.kind];
   return {
     id: `${stage}-${params.kind}`,
     member: member.member,

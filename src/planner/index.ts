@@ -7,7 +7,6 @@ import type { Strategy } from '../domain/common/strategy-names.ts';
 import { buildNextCommand } from '../domain/remediation/next-command.ts';
 import type { NextCommand } from '../domain/plan/actions.ts';
 import type { AccessProblem } from '../domain/plan/member-access.ts';
-import type { StepTraitsByKind } from '../domain/plan/step-type.ts';
 import { buildPlannerContext, type PlannerContext } from '../procedures/shared/planner-context.ts';
 import { notApplicable, type Reason } from '../procedures/shared/reasons.ts';
 import { adviseAccess, toAccessReason } from './access.ts';
@@ -28,11 +27,11 @@ export interface PlanInput extends OperationInput {
   readonly strategy: Strategy | null;
 }
 
-export function planRecovery(input: PlanInput, stepTypes: StepTraitsByKind): PlannerResult {
+export function planRecovery(input: PlanInput): PlannerResult {
   const context = buildPlannerContext(input);
   const recommended = findRecommendedStrategy(context);
   const selected = input.strategy ?? recommended;
-  const decided = decide(context, input, recommended, stepTypes);
+  const decided = decide(context, input, recommended);
   const alternatives = decided.alternatives.map((option) => withAccessBlocker(context, input, option));
   const problems = findRequestAccessProblems(context, input.cluster, selected && buildRequest(selected));
   return problems.length === 0
@@ -41,12 +40,7 @@ export function planRecovery(input: PlanInput, stepTypes: StepTraitsByKind): Pla
 }
 
 /** Plans or refuses the request based on the state of the cluster alone. */
-function decide(
-  context: PlannerContext,
-  input: PlanInput,
-  recommended: Strategy | null,
-  stepTypes: StepTraitsByKind,
-): PlannerResult {
+function decide(context: PlannerContext, input: PlanInput, recommended: Strategy | null): PlannerResult {
   const selected = input.strategy ?? recommended;
   if (typeof input.to === 'string' && (input.strategy === null || !getRules({ name: input.strategy }).acceptsTarget)) {
     return refuse(context, input, [notApplicable({ of: 'target-not-taken' })], recommended);
@@ -56,7 +50,7 @@ function decide(
   if (reasons.length > 0) return refuse(context, input, reasons, recommended);
   return {
     kind: 'plan',
-    plan: buildPlan(context, buildRequest(selected), stepTypes),
+    plan: buildPlan(context, buildRequest(selected)),
     recommended: selected === recommended,
     alternatives: listAlternatives(context, selected),
   };

@@ -5,7 +5,6 @@ import type { AccessProblem } from '../domain/plan/member-access.ts';
 import type { OperationRequest, PlannedProcedure } from '../domain/plan/operations/requests.ts';
 import { findBlockers, getRules } from '../procedures/index.ts';
 import type { Suggestion } from '../procedures/procedure.ts';
-import type { StepTraitsByKind } from '../domain/plan/step-type.ts';
 import type { StageGate } from '../domain/plan/step.ts';
 import { type ClusterAccess, findAccessProblems } from '../domain/policy/member-access.ts';
 import { guardNextStop, type NextStop } from '../procedures/shared/next-stop.ts';
@@ -24,11 +23,7 @@ export interface OperationInput extends StrategyInput {
   readonly cluster: StrategyInput['cluster'] & ClusterAccess;
 }
 
-export function planOperation(
-  input: OperationInput,
-  request: OperationRequest,
-  stepTypes: StepTraitsByKind,
-): PlannerResult {
+export function planOperation(input: OperationInput, request: OperationRequest): PlannerResult {
   const context = buildPlannerContext(input);
   const rules = getRules(request);
   const removed = guardRemovedMembers(context, request);
@@ -39,7 +34,7 @@ export function planOperation(
   const members = observation.members.filter(({ member }) => !skipped.includes(member));
   const problems = findAccessProblems(input.cluster, { ...observation, members }, steps);
   if (blockers.length + problems.length === 0) {
-    return { kind: 'plan', plan: buildPlan(context, request, stepTypes), recommended: false, alternatives: [] };
+    return { kind: 'plan', plan: buildPlan(context, request), recommended: false, alternatives: [] };
   }
   return {
     kind: 'refusal',

@@ -7,7 +7,6 @@ import type { Diagnosis } from '../domain/diagnosis/types.ts';
 import type { PlanChangeParams } from '../domain/timeline/run-details.ts';
 import { getStoredFacts, listChangedPlanFacts } from '../domain/plan/plan-facts.ts';
 import type { Plan } from '../domain/plan/plan.ts';
-import type { StepTraitsByKind } from '../domain/plan/step-type.ts';
 import type { PlanStep } from '../domain/plan/step.ts';
 import { type PlannerResult, listRefusalCodes } from './planner-result.ts';
 import { planRecovery, type PlanInput } from './index.ts';
@@ -41,7 +40,7 @@ export function mayRowsBeStale(diagnosis: Diagnosis): boolean {
 }
 
 /** `input` must combine the plan's original request with a fresh probe. */
-export function revalidatePlan(approved: Plan, input: PlanInput, stepTypes: StepTraitsByKind): RevalidationResult {
+export function revalidatePlan(approved: Plan, input: PlanInput): RevalidationResult {
   const { diagnosis } = input;
   const [changed] = listChangedPlanFacts(approved, getStoredFacts(approved), input);
   if (changed !== undefined) {
@@ -50,8 +49,8 @@ export function revalidatePlan(approved: Plan, input: PlanInput, stepTypes: Step
   }
   const replanned =
     approved.operation === undefined
-      ? planRecovery({ ...input, approved }, stepTypes)
-      : planOperation({ ...input, approved }, approved.operation, stepTypes);
+      ? planRecovery({ ...input, approved })
+      : planOperation({ ...input, approved }, approved.operation);
   const what = findPlanDifference(approved, replanned);
   if (what === null) return { kind: 'holds' };
   const isInconclusive = replanned.kind === 'refusal' && isRefusalInconclusive(listRefusalCodes(replanned), input);
@@ -63,10 +62,10 @@ export function revalidatePlan(approved: Plan, input: PlanInput, stepTypes: Step
 }
 
 /** Whether a new request would be refused. `recover` and `upgrade` may choose another plan, if they reach every member. */
-export function isRepeatRefused({ operation, startsAt }: Plan, input: PlanInput, stepTypes: StepTraitsByKind): boolean {
+export function isRepeatRefused({ operation, startsAt }: Plan, input: PlanInput): boolean {
   if (operation === undefined) return input.diagnosis.findings.some(({ kind }) => kind === 'member-unreachable');
   const request = { ...input, confirmStop: 'at-approval', isScheduled: startsAt !== undefined } as const;
-  return planOperation(request, operation, stepTypes).kind === 'refusal';
+  return planOperation(request, operation).kind === 'refusal';
 }
 
 /** Whether a ready daemon gets no answer from the database, although a majority of the voters is running. */

@@ -6,7 +6,6 @@ import { findRequest, type RemediationStep } from '../../src/domain/remediation/
 import { buildRequest, type OperationRequest } from '../../src/domain/plan/operations/requests.ts';
 import type { MemberCommand } from '../../src/domain/remediation/shell-command.ts';
 import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
-import { STEP_TYPES } from '../../src/lxd/steps.ts';
 import { checkStageGate, planOperation } from '../../src/planner/plan-operation.ts';
 import { adaptAdvice } from '../../src/advice/adapt-advice.ts';
 import { listBlockers } from '../../src/advice/shared/offer-operations.ts';
@@ -73,7 +72,7 @@ test('the restart of a leader that sends no heartbeats is planned and passes its
   );
   const input = aPlanInput({ ...reported, members }, { maintenance: buildMaintenance() });
   const m1 = requireMemberName('m1');
-  const { operation, stages } = requirePlan(planOperation(input, buildRequest('restart', [m1]), STEP_TYPES));
+  const { operation, stages } = requirePlan(planOperation(input, buildRequest('restart', [m1])));
   expect(checkStageGate(input, operation, stages[0].gate, m1)).toEqual([]);
 });
 

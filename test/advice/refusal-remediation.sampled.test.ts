@@ -7,7 +7,6 @@ import { describe, expect, test } from 'vitest';
 import { STRATEGIES } from '../../src/domain/common/strategy-names.ts';
 import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
 import type { RefusalReason } from '../../src/domain/remediation/refusal.ts';
-import { STEP_TYPES } from '../../src/lxd/steps.ts';
 import { planOperation } from '../../src/planner/plan-operation.ts';
 import { findFirstStepOperation } from '../../src/advice/shared/first-step.ts';
 import { arbitraryObservationSpec } from '../support/observation/arbitrary-observation.ts';
@@ -29,7 +28,7 @@ function getRefusal(planned: ReturnType<typeof planAndFormat>): {
 function planRecoverCommand(observation: ClusterObservation) {
   const { input } = buildStatusContext(observation);
   const operation = findFirstStepOperation(input.diagnosis.remediation);
-  return operation === null ? planAndFormat(observation) : planOperation(input, operation, STEP_TYPES);
+  return operation === null ? planAndFormat(observation) : planOperation(input, operation);
 }
 
 describe('the next step of a refusal, for any observation and strategy', () => {

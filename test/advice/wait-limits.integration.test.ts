@@ -5,7 +5,6 @@ import { hasJustStarted } from '../../src/domain/diagnosis/diagnosis-context.ts'
 import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
 import { buildAdviceContext, diagnose } from '../../src/advice/triage.ts';
 import { EMPTY_RECORD, toKnownProblems } from '../../src/domain/problems/record.ts';
-import { STEP_TYPES } from '../../src/lxd/steps.ts';
 import { planRecovery } from '../../src/planner/index.ts';
 import { listRefusalCodes } from '../../src/planner/planner-result.ts';
 import { aPlanInput } from '../support/decisions/planning.ts';
@@ -64,7 +63,7 @@ describe('a ready member that gets no answer from the database', () => {
   test('gets a minute if the last probe did not show it, and the refusal names the finding', () => {
     const recorded = withRecord(observation, 60_000);
     expect(diagnose(recorded, RELEASES).remediation[0]).toMatchObject({ action: 'wait', commands: [] });
-    expect(listRefusalCodes(planRecovery(aPlanInput(recorded), STEP_TYPES))).toEqual(['member-unresponsive']);
+    expect(listRefusalCodes(planRecovery(aPlanInput(recorded)))).toEqual(['member-unresponsive']);
   });
 });
 
@@ -98,6 +97,6 @@ test('no recovery is refused as in-step while a member has no database', () => {
     diagnose(observation, RELEASES).members.some(({ lacksDatabase }) => lacksDatabase),
   );
   expect(affected.length).toBeGreaterThan(1);
-  const codes = affected.flatMap((observation) => listRefusalCodes(planRecovery(aPlanInput(observation), STEP_TYPES)));
+  const codes = affected.flatMap((observation) => listRefusalCodes(planRecovery(aPlanInput(observation))));
   expect(codes).not.toContain('in-step');
 });

@@ -4,11 +4,10 @@ import { checkApprovals } from '../../src/app/run/approvers.ts';
 import { stopRestoredRuns } from '../../src/app/run/stop-restored-runs.ts';
 import { withDeclaredDead } from '../../src/app/status/declared-dead.ts';
 import type { ApprovalPolicy } from '../../src/domain/observation/cluster-config.ts';
-import { changesMember } from '../../src/domain/plan/step-type.ts';
+import { changesMember } from '../../src/domain/plan/step-table.ts';
 import { confirmsDeadMembers } from '../../src/domain/policy/policy.ts';
 import type { Run } from '../../src/domain/run/run.ts';
 import { listRunSteps } from '../../src/domain/run/steps.ts';
-import { STEP_TYPES } from '../../src/lxd/steps.ts';
 import type { Store } from '../../src/ports/store.ts';
 import { aCluster } from '../support/observation/cluster.ts';
 import { LONG_SILENT, SILENT } from '../support/observation/dead-members.ts';
@@ -157,7 +156,7 @@ async function moveRun(to: 'running' | 'aborted'): Promise<void> {
 async function sendFirstChange(): Promise<void> {
   await moveRun('running');
   const run = await latestRun();
-  const [{ id, member }] = listRunSteps(run).filter((step) => changesMember(STEP_TYPES, step));
+  const [{ id, member }] = listRunSteps(run).filter((step) => changesMember(step));
   await world.store.recordIntent({ run: run.id, step: id, member, at: world.clock.now, entries: [] });
 }
 

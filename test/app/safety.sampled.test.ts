@@ -6,7 +6,6 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { COMMANDS } from '../../commands/index.ts';
 import { createInbound } from '../../src/app/inbound/inbound.ts';
-import { STEP_TYPES } from '../../src/lxd/steps.ts';
 import { listManualOverrides } from '../../src/domain/run/manual-override.ts';
 import { getCanonicalPrincipal } from '../../src/domain/policy/identity.ts';
 import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
@@ -69,7 +68,7 @@ test('no single user can bring a run to succeeded with any combination of accoun
             if (others.length === 0) expect(run.startedAt).toBeNull();
             if (run.state !== 'succeeded') continue;
             succeeded += 1;
-            expect(listManualOverrides(STEP_TYPES, run)).toEqual([]);
+            expect(listManualOverrides(run)).toEqual([]);
           }
           expect(await disk.store.listRuns({ states: ['accepted'] })).toEqual([]);
         } finally {

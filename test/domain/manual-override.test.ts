@@ -1,6 +1,5 @@
 /** Tests which manual overrides require an approver and how they are reported. */
 import { expect, test } from 'vitest';
-import { STEP_TYPES } from '../../src/lxd/steps.ts';
 import { listManualOverrides, requiresApprover } from '../../src/domain/run/manual-override.ts';
 import { createRun } from '../../src/domain/run/new-run.ts';
 import type { Run, StepState } from '../../src/domain/run/run.ts';
@@ -32,14 +31,14 @@ test.each([
   ['-await-ready', false],
   ['the verification (no step is open)', true],
 ])('marking %s as done requires an approver: %s; a retry never does', (stepSuffix, expected) => {
-  expect(requiresApprover(STEP_TYPES, pausedRun(stepSuffix), DONE)).toBe(expected);
-  expect(requiresApprover(STEP_TYPES, pausedRun(stepSuffix), { ...DONE, verdict: 'retry' })).toBe(false);
+  expect(requiresApprover(pausedRun(stepSuffix), DONE)).toBe(expected);
+  expect(requiresApprover(pausedRun(stepSuffix), { ...DONE, verdict: 'retry' })).toBe(false);
 });
 
 test('lists steps that were marked as done, except those that verification checks again', () => {
-  expect(listManualOverrides(STEP_TYPES, pausedRun('-await-ready', 'done', 'bob'))).toEqual([]);
-  expect(listManualOverrides(STEP_TYPES, pausedRun('-write-patch', 'done'))).toEqual([]);
-  const [markedDone, ...others] = listManualOverrides(STEP_TYPES, pausedRun('-write-patch', 'done', 'bob'));
+  expect(listManualOverrides(pausedRun('-await-ready', 'done', 'bob'))).toEqual([]);
+  expect(listManualOverrides(pausedRun('-write-patch', 'done'))).toEqual([]);
+  const [markedDone, ...others] = listManualOverrides(pausedRun('-write-patch', 'done', 'bob'));
   expect(formatRunEvents([markedDone!], SNAP_LXD)).toMatch(/by bob, not verified.*: \d-write-patch on m1, .+ on m3\.$/);
   expect(others).toEqual([]);
 });

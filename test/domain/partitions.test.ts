@@ -7,7 +7,6 @@ import { predictStop } from '../../src/domain/maintenance/predict-stop.ts';
 import { assessStop } from '../../src/domain/maintenance/stop-gate.ts';
 import { toKnownProblems } from '../../src/domain/problems/record.ts';
 import { isLinkTestDue } from '../../src/domain/watch/schedule.ts';
-import { STEP_TYPES } from '../../src/lxd/steps.ts';
 import { planOperation } from '../../src/planner/plan-operation.ts';
 import { listRefusalCodes } from '../../src/planner/planner-result.ts';
 import { diagnose } from '../../src/advice/triage.ts';
@@ -58,7 +57,7 @@ function predict(observation, member: string) {
 
 function plan(observation, name: string, members: readonly string[] = []) {
   const input = aPlanInput(observation, { maintenance: buildMaintenance(), confirmStop: 'at-approval' });
-  return planOperation(input, { name, members, options: {} }, STEP_TYPES);
+  return planOperation(input, { name, members, options: {} });
 }
 
 describe('the finding', () => {

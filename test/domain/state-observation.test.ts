@@ -1,6 +1,5 @@
 /** Tests the member states that are derived from completed steps, using real plans. */
 import { describe, expect, test } from 'vitest';
-import { STEP_TYPES } from '../../src/lxd/steps.ts';
 import { listStateObservations } from '../../src/domain/run/state-observation.ts';
 import type { Plan } from '../../src/domain/plan/plan.ts';
 import type { StepRecord } from '../../src/domain/run/run.ts';
@@ -29,7 +28,7 @@ function completedRun(recoveryPlan: Plan, change: (record: StepRecord) => StepRe
 }
 
 const formatStates = (run: ReturnType<typeof completedRun>) =>
-  listStateObservations(STEP_TYPES, run).map(
+  listStateObservations(run).map(
     ({ member, state, at, since }) => `${member} ${state} ${at - STARTED_AT} since ${since - STARTED_AT}`,
   );
 

@@ -6,7 +6,6 @@ import type { ClusterObservation, MemberFacts } from '../../src/domain/observati
 import { diagnose } from '../../src/advice/triage.ts';
 import { createVerifyHistory, updateVerifyHistory, verifyFinalState } from '../../src/domain/verification/index.ts';
 import type { UnmetCondition } from '../../src/domain/verification/types.ts';
-import { STEP_TYPES } from '../../src/lxd/steps.ts';
 import { formatVerificationFailure } from '../../src/messages/runs/verification.ts';
 import { formatWording, type Golden, joinGoldens, withHeading } from '../support/decisions/golden.ts';
 import { NO_LEFTOVERS } from '../support/observation/member-facts.ts';
@@ -40,7 +39,6 @@ function verificationGolden(second: ClusterObservation, before: ClusterObservati
     const diagnosis = diagnose(observation, RELEASES);
     history = updateVerifyHistory(history, observation, diagnosis, recoveryPlan.baseline.targets);
     const result = verifyFinalState({
-      stepTypes: STEP_TYPES,
       plan: recoveryPlan,
       observation,
       diagnosis,

@@ -10,7 +10,6 @@ import {
   computeVerifyTimeoutMs,
   type StartRecord,
 } from '../../src/domain/verification/index.ts';
-import { STEP_TYPES } from '../../src/lxd/steps.ts';
 import type { ObservationSpec } from '../support/observation/observation-spec.ts';
 import { NOW, buildObservation, threeMemberSpecs, UNREACHABLE } from '../support/observation/observation.ts';
 import {
@@ -60,7 +59,7 @@ function unmetAfter(
   for (const observation of observations) {
     const diagnosis = diagnose(observation, RELEASES);
     history = updateVerifyHistory(history, observation, diagnosis, recoveryPlan.baseline.targets);
-    const input = { stepTypes: STEP_TYPES, plan: recoveryPlan, observation, diagnosis, history };
+    const input = { plan: recoveryPlan, observation, diagnosis, history };
     const result = verifyFinalState({ ...input, instanceRecord: recordProbes(history.start, observation) });
     expect(result.met).toBe(result.unmet.length === 0);
     codes = result.unmet.map(({ code }) => code);

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { LXD_STEP_CATALOG } from '../../src/engine/step-catalog.ts';
 import { buildCheckCall, buildStepCall } from '../../src/lxd/compile.ts';
 import { buildCallScript } from '../../src/lxd/program.ts';
-import { STEP_TYPES } from '../../src/lxd/steps.ts';
+import { STEP_TABLE } from '../../src/domain/plan/step-table.ts';
 import { explainStepReason } from '../../src/messages/runs/reasons.ts';
 import { formatStepNote } from '../../src/messages/runs/step.ts';
 import { buildObservation, threeMemberSpecs } from '../support/observation/observation.ts';
@@ -80,7 +80,7 @@ describe('the step catalog', () => {
 
 describe('the failure reason of a step', () => {
   test('has a message for every reason code that a script can print', () => {
-    const scripts = Object.keys(STEP_TYPES).map((command) => buildCallScript({ command, args: {} }));
+    const scripts = Object.keys(STEP_TABLE).map((command) => buildCallScript({ command, args: {} }));
     const reasons = new Set(
       scripts.flatMap((text) => [...text.matchAll(/reason=([a-z0-9-]+)(?![\w$-])/g)].map(([, code]) => code)),
     );

@@ -8,7 +8,7 @@ import { splitCodeHash } from '../../src/domain/plan/step.ts';
 import { extendCall, formatCall, parseCall } from '../../src/lxd/call.ts';
 import { buildCheckCall, buildStepCall, compilePlan } from '../../src/lxd/compile.ts';
 import { buildCallScript, getCodeHash } from '../../src/lxd/program.ts';
-import { STEP_TYPES } from '../../src/lxd/steps.ts';
+import { STEP_TABLE } from '../../src/domain/plan/step-table.ts';
 import { findUnprefixedPath } from '../../src/simulator/host/run-script.ts';
 import { BACKUP_STEP, createStepMembers, PATCH, RUN, WRITE_PATCH_STEP } from '../support/member/step-members.ts';
 
@@ -88,7 +88,7 @@ const STEP_PARAMS: readonly StepParams[] = [
 ];
 
 function toPlan(call: StepParams) {
-  const step = { id: `1-${call.kind}`, member: 'm1', call, effect: STEP_TYPES[call.kind].effect, timeoutMs: 59_001 };
+  const step = { id: `1-${call.kind}`, member: 'm1', call, effect: STEP_TABLE[call.kind].effect, timeoutMs: 59_001 };
   return { stages: [{ steps: [step] }] };
 }
 
@@ -98,7 +98,7 @@ function isUncheckedRunId(text: string): text is RunId {
 }
 
 test('has an example of every step kind', () => {
-  expect(STEP_PARAMS.map(({ kind }) => kind).sort()).toEqual(Object.keys(STEP_TYPES).sort());
+  expect(STEP_PARAMS.map(({ kind }) => kind).sort()).toEqual(Object.keys(STEP_TABLE).sort());
 });
 
 describe('a compiled step', () => {
@@ -156,7 +156,7 @@ describe.each(STEP_PARAMS.map((call) => [call.kind, call] as const))('%s', (kind
     );
   });
 
-  const { effect, bypassesLock } = STEP_TYPES[kind];
+  const { effect, bypassesLock } = STEP_TABLE[kind];
   if (effect === 'read' || bypassesLock) return;
 
   test('is refused on a member that the run has not locked, once the member has accepted its arguments', () => {

@@ -1,10 +1,9 @@
 /** The structure of the member program: its includes, its names, and the declarations that Lockstep relies on. */
 import { spawnSync } from 'node:child_process';
 import { expect, test } from 'vitest';
-import { GROUP_BY_STEP } from '../../src/domain/plan/step-groups.ts';
+import { STEP_TABLE } from '../../src/domain/plan/step-table.ts';
 import { buildCall, formatCall, parseCall } from '../../src/lxd/call.ts';
 import { buildCallScript, buildInstalledProgram, listProgramCommands } from '../../src/lxd/program.ts';
-import { STEP_TYPES } from '../../src/lxd/steps.ts';
 
 const PROGRAM = buildInstalledProgram({ version: '1.2.3' });
 const listDefinitions = (script: string) =>
@@ -30,10 +29,10 @@ test.each(listProgramCommands())('the script for %s is valid and includes everyt
   expect(missing.filter((name) => name !== 'LOCKSTEP_ROOT')).toEqual([]);
 });
 
-test.each(Object.entries(STEP_TYPES))('%s declares the group and effect that the planner assumes', (kind, type) => {
+test.each(Object.entries(STEP_TABLE))('%s declares the group and effect that the planner assumes', (kind, type) => {
   const change = type.bypassesLock ? 'unlocked-change' : 'change';
   expect(readDeclaration(kind)).toEqual({
-    group: GROUP_BY_STEP[kind],
+    group: STEP_TABLE[kind].group,
     effect: type.effect === 'read' ? 'read' : change,
   });
 });

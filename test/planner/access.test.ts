@@ -1,6 +1,7 @@
 /** The planner refuses what the cluster's access mode or a member's policy would not allow. */
 import { describe, expect, test } from 'vitest';
-import { DEFAULT_GROUPS, GROUP_BY_STEP } from '../../src/domain/plan/step-groups.ts';
+import { STEP_TABLE } from '../../src/domain/plan/step-table.ts';
+import { DEFAULT_GROUPS } from '../../src/domain/plan/step-groups.ts';
 import { aCluster } from '../support/observation/cluster.ts';
 import { buildObservation, threeMemberSpecs, UNREACHABLE } from '../support/observation/observation.ts';
 import {
@@ -75,7 +76,7 @@ describe('restricted access', () => {
   ])('with the groups %j, stop-patch-start has the snap steps %j', (groups, expected) => {
     const { stages } = plan(withProgram(withoutHold(stoppedAll()), { groups })).plan;
     const kinds = stages.map(({ steps }) => steps[0].call.kind);
-    expect(kinds.filter((kind) => GROUP_BY_STEP[kind] === 'snap')).toEqual(expected);
+    expect(kinds.filter((kind) => STEP_TABLE[kind].group === 'snap')).toEqual(expected);
   });
 
   test('names the one command that allows the group on the members that lack it', () => {

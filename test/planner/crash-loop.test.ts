@@ -9,7 +9,6 @@ import { revalidatePlan } from '../../src/planner/revalidate.ts';
 import { diagnose } from '../../src/advice/triage.ts';
 import { logPatterns } from '../../src/lxd/data/index.ts';
 import { parseLog } from '../../src/lxd/parse/log.ts';
-import { STEP_TYPES } from '../../src/lxd/steps.ts';
 import { NOW, buildObservation, threeMemberSpecs } from '../support/observation/observation.ts';
 import { getPlannedRefusalCodes, aPlanInput, planAndFormat, requirePlan, RUN } from '../support/decisions/planning.ts';
 import { RELEASES } from '../support/observation/releases.ts';
@@ -114,8 +113,8 @@ describe('a dump that contains an outdated raft snapshot', () => {
   });
 
   test('on every member causes another probe instead of invalidating an approved plan', () => {
-    const approved = requirePlan(planRecovery(aPlanInput(current), STEP_TYPES));
-    expect(revalidatePlan(approved, aPlanInput(outdated(['m1', 'm2', 'm3'])), STEP_TYPES)).toMatchObject({
+    const approved = requirePlan(planRecovery(aPlanInput(current)));
+    expect(revalidatePlan(approved, aPlanInput(outdated(['m1', 'm2', 'm3'])))).toMatchObject({
       mayBeTransient: true,
     });
   });

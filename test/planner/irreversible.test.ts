@@ -1,7 +1,7 @@
 /** Whatever cannot be undone is listed in the architecture's table, with the reading that justifies it. */
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { GROUP_BY_STEP } from '../../src/domain/plan/step-groups.ts';
+import { STEP_TABLE } from '../../src/domain/plan/step-table.ts';
 import { findRollForward } from '../../src/procedures/shared/manual-commands.ts';
 import { withWayBack } from '../../src/advice/findings/mixed-versions.ts';
 import { buildAdviceContext, diagnose } from '../../src/advice/triage.ts';
@@ -34,7 +34,7 @@ test('every step and printed command is either reversible or in the table', () =
   const listed = [...section.matchAll(/^\| (`[^|]+) \|/gm)].flatMap(
     ([, cell]): readonly string[] => cell.match(/[a-z-]+/g) ?? [],
   );
-  const all = new Set([...Object.keys(GROUP_BY_STEP), ...Object.keys(COMMAND_LINES)]);
+  const all = new Set([...Object.keys(STEP_TABLE), ...Object.keys(COMMAND_LINES)]);
   expect([...listed, ...REVERSIBLE.trim().split(/\s+/)].toSorted()).toEqual([...all].toSorted());
 });
 

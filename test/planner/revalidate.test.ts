@@ -2,7 +2,6 @@ import { describe, expect, test } from 'vitest';
 import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
 import { revalidatePlan } from '../../src/planner/revalidate.ts';
 import { diagnose } from '../../src/advice/triage.ts';
-import { STEP_TYPES } from '../../src/lxd/steps.ts';
 import { formatPlanChange } from '../../src/messages/plan-changes.ts';
 import { aCluster } from '../support/observation/cluster.ts';
 import {
@@ -19,20 +18,16 @@ import { SNAP_LXD } from '../../src/domain/observation/packaging.ts';
 /** Revalidates the plan that was approved for the observation `approved` against the observation `now`. */
 function revalidateAt(approved: ClusterObservation, now: ClusterObservation) {
   const approvedPlan = requirePlan(planAndFormat(approved));
-  const result = revalidatePlan(
-    approvedPlan,
-    {
-      observation: now,
-      diagnosis: diagnose(now, RELEASES),
-      cluster: aCluster(),
-      releases: RELEASES,
-      strategy: approvedPlan.strategy,
-      instances: 'keep',
-      confirmStop: 0,
-      run: RUN,
-    },
-    STEP_TYPES,
-  );
+  const result = revalidatePlan(approvedPlan, {
+    observation: now,
+    diagnosis: diagnose(now, RELEASES),
+    cluster: aCluster(),
+    releases: RELEASES,
+    strategy: approvedPlan.strategy,
+    instances: 'keep',
+    confirmStop: 0,
+    run: RUN,
+  });
   return result.kind === 'holds' ? result : { ...result, what: formatPlanChange(result.what, SNAP_LXD) };
 }
 

@@ -6,7 +6,6 @@ import type { ClusterObservation, MemberObservation } from '../../src/domain/obs
 import { type PlanInput, planRecovery } from '../../src/planner/index.ts';
 import { planOperation } from '../../src/planner/plan-operation.ts';
 import { revalidatePlan } from '../../src/planner/revalidate.ts';
-import { STEP_TYPES } from '../../src/lxd/steps.ts';
 import { LONG_SILENT, SILENT, withDeclared } from '../support/observation/dead-members.ts';
 import { buildMaintenance, THREE_VOTERS } from '../support/observation/maintenance.ts';
 import { aSnap, NO_LXD } from '../support/observation/member-facts.ts';
@@ -51,7 +50,7 @@ const RECOVERIES = [
     ask: { strategy: 'upgrade', confirmStop: 'at-approval' } satisfies Partial<PlanInput>,
   },
 ].flatMap(({ observation, ask }) => {
-  const result = planRecovery(aPlanInput(observation, ask), STEP_TYPES);
+  const result = planRecovery(aPlanInput(observation, ask));
   return result.kind === 'plan' && result.plan.staleEntries === undefined
     ? [{ observation, ask, plan: result.plan }]
     : [];
@@ -63,9 +62,9 @@ test.for(STRATEGIES)('%s is planned and admitted as without the entry', (strateg
   for (const { observation, ask, plan } of cases) {
     for (const kind of KINDS) {
       const input = aPlanInput(addStaleEntry(observation, kind), ask);
-      const planned = requirePlan(planRecovery(input, STEP_TYPES));
+      const planned = requirePlan(planRecovery(input));
       expect(planned, kind).toEqual({ ...plan, staleEntries: ['gone'] });
-      expect(revalidatePlan(planned, aPlanInput(observation, ask), STEP_TYPES), kind).toEqual({ kind: 'holds' });
+      expect(revalidatePlan(planned, aPlanInput(observation, ask)), kind).toEqual({ kind: 'holds' });
     }
   }
 });
@@ -97,7 +96,7 @@ test.for(OPERATION_CASES)('$name is planned as without the entry', ({ name, memb
   const request = { name, members: members.map(requireMemberName), options: {} };
   const planFrom = (probed: ClusterObservation) => {
     const options = { maintenance: buildMaintenance(), confirmStop: 'at-approval', ...input } as const;
-    return requirePlan(planOperation(aPlanInput(probed, options), request, STEP_TYPES));
+    return requirePlan(planOperation(aPlanInput(probed, options), request));
   };
   for (const kind of KINDS) {
     expect(planFrom(addStaleEntry(observation, kind)), kind).toEqual({

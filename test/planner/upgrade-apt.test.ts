@@ -7,7 +7,6 @@ import { findAccessProblems } from '../../src/domain/policy/member-access.ts';
 import { expectedDowntime } from '../../src/domain/run/downtime.ts';
 import { parseChannels } from '../../src/lxd/parse/channels.ts';
 import { compilePlan } from '../../src/lxd/compile.ts';
-import { STEP_TYPES } from '../../src/lxd/steps.ts';
 import { planRecovery } from '../../src/planner/index.ts';
 import { listRefusalCodes } from '../../src/planner/planner-result.ts';
 import { diagnose } from '../../src/advice/triage.ts';
@@ -56,7 +55,7 @@ function observe({
 }
 
 function plan(state: State) {
-  return planRecovery(aPlanInput(observe(state), { strategy: 'upgrade', to: NEW }), STEP_TYPES);
+  return planRecovery(aPlanInput(observe(state), { strategy: 'upgrade', to: NEW }));
 }
 
 function describePlan(state: State) {
@@ -117,7 +116,7 @@ test('an expired cluster certificate is accepted only if both versions ignore th
       facts.certificates = { ...facts.certificates, cluster: { notBefore: 0, notAfter } };
       facts.staged = { ...facts.staged, revision: target, version: target, certificateUntil: notAfter };
     }
-    return planRecovery(aPlanInput(observation, { strategy: 'upgrade', to: target }), STEP_TYPES);
+    return planRecovery(aPlanInput(observation, { strategy: 'upgrade', to: target }));
   };
   expect(planExpired('6.0.6', NEW).kind).toBe('plan');
   expect(listRefusalCodes(planExpired('6.0.6', '6.16-1'))).toContain('certificate-expired');

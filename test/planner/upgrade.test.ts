@@ -24,7 +24,6 @@ import {
   predictDowntime,
   predictWait,
 } from '../../src/domain/run/downtime.ts';
-import { STEP_TYPES } from '../../src/lxd/steps.ts';
 import { failedStart, journal } from '../support/observation/member-logs.ts';
 
 type Member = Omit<MemberSpec, 'name'>;
@@ -52,8 +51,7 @@ function listStages(result: FormattedAnswer): readonly string[] {
 const listBatches = (result) => listStages(result).flatMap((stage) => /^install-staged (.*)/.exec(stage)?.[1] ?? []);
 
 /** Returns the upgrade plan as it is stored, with message params instead of formatted text. */
-const storedPlan = (observation) =>
-  requirePlan(planRecovery(aPlanInput(observation, { strategy: 'upgrade' }), STEP_TYPES));
+const storedPlan = (observation) => requirePlan(planRecovery(aPlanInput(observation, { strategy: 'upgrade' })));
 
 const ALL = 'm1 m2 m3';
 const BEFORE = [`back-up ${ALL}`, `check-staged ${ALL}`, `record-instances ${ALL}`];
@@ -437,7 +435,7 @@ describe('the stop check', () => {
     ['a voter without a database', NO_DATABASE, 'member-unresponsive'],
     ['an unavailable pool', { pools: [UNAVAILABLE_POOL] }, 'pool-unavailable'],
   ])('refuses %s, as `check` does', ([, facts, kind]) => {
-    const { reasons } = planRecovery(aPlanInput(observe(facts), { strategy: 'upgrade' }), STEP_TYPES);
+    const { reasons } = planRecovery(aPlanInput(observe(facts), { strategy: 'upgrade' }));
     expect(reasons).toMatchObject([{ code: 'not-ok-to-stop', says: { finding: { kind } } }]);
   });
 

@@ -7,7 +7,6 @@ import { hasRootCause } from '../../src/domain/diagnosis/shared/rule-helpers.ts'
 import type { ClusterObservation, MemberFacts } from '../../src/domain/observation/observation.ts';
 import { findRequest } from '../../src/domain/remediation/remediation-step.ts';
 import { DAY_MS, HOUR_MS } from '../../src/domain/time/units.ts';
-import { STEP_TYPES } from '../../src/lxd/steps.ts';
 import { formatPlan } from '../../src/messages/plans/index.ts';
 import { planOperation } from '../../src/planner/plan-operation.ts';
 import type { PlannerResult } from '../../src/planner/planner-result.ts';
@@ -47,7 +46,7 @@ function listFindings(setup: Setup): readonly string[] {
 
 function plan(setup: Setup, name: 'restart' | 'renew-certificate', ...members: readonly string[]): PlannerResult {
   const request = { name, members: members.map(requireMemberName), options: {} };
-  return planOperation(aPlanInput(observe(setup), { maintenance: buildMaintenance() }), request, STEP_TYPES);
+  return planOperation(aPlanInput(observe(setup), { maintenance: buildMaintenance() }), request);
 }
 
 function listRefusals(result: PlannerResult): readonly string[] {

@@ -9,7 +9,6 @@ import type { PlannerResult } from '../../src/planner/planner-result.ts';
 import { revalidatePlan } from '../../src/planner/revalidate.ts';
 import { DAY_MS } from '../../src/domain/time/units.ts';
 import { createVerifyHistory } from '../../src/domain/verification/index.ts';
-import { STEP_TYPES } from '../../src/lxd/steps.ts';
 import { summarizeLosses, summarizePlan } from '../../src/messages/cards/plan-summary.ts';
 import { CERTIFICATE_MESSAGES } from '../../src/procedures/renew-certificate/messages.ts';
 import { formatRefusalReason } from '../../src/messages/refusals/index.ts';
@@ -67,7 +66,7 @@ function observe(states: readonly State[]): ClusterObservation {
 
 function plan(states: readonly State[], ...members: readonly string[]): PlannerResult {
   const request = { name: 'renew-certificate', members: members.map(requireMemberName), options: {} } as const;
-  return planOperation(aPlanInput(observe(states)), request, STEP_TYPES);
+  return planOperation(aPlanInput(observe(states)), request);
 }
 
 function listStages(result: PlannerResult): readonly string[] {
@@ -96,7 +95,7 @@ describe('plans', () => {
   test('a warning that names the cluster links, which pin the certificate', () => {
     const maintenance = buildMaintenance({ m1: { clusterLinks: ['standby'] } });
     const request = { name: 'renew-certificate', members: [], options: {} } as const;
-    const result = planOperation(aPlanInput(observe([{}, {}, {}]), { maintenance }), request, STEP_TYPES);
+    const result = planOperation(aPlanInput(observe([{}, {}, {}]), { maintenance }), request);
     expect(JSON.stringify(summarizePlan(requirePlan(result)))).toContain('standby');
     expect(getDetails(plan([{}, {}, {}]))).not.toHaveProperty('links');
   });
@@ -223,8 +222,7 @@ describe('after approval', () => {
 
   test('needs a new plan if the certificate has changed or expired', () => {
     const approved = requirePlan(plan([{}, {}, {}]));
-    const revalidate = (state: State) =>
-      revalidatePlan(approved, aPlanInput(observe(Array(3).fill(state))), STEP_TYPES);
+    const revalidate = (state: State) => revalidatePlan(approved, aPlanInput(observe(Array(3).fill(state))));
     expect([{}, RENEWED, { file: EXPIRED }].map((state) => revalidate(state).kind)).toEqual([
       'holds',
       'changed',
@@ -265,7 +263,6 @@ describe('after approval', () => {
     const conditions = listUnmetConditions({
       ...aPlanInput(observe(states)),
       plan: requirePlan(plan([{}, {}, {}])),
-      stepTypes: STEP_TYPES,
       history: createVerifyHistory({ heartbeats: {}, pids: {} }),
     });
     expect(conditions.filter(({ code }) => code === 'operation').map(({ member }) => member)).toEqual(unmet);

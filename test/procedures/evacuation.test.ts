@@ -8,7 +8,7 @@ import { getPackaging } from '../../src/domain/observation/packaging.ts';
 import { checkStageGate } from '../../src/planner/plan-operation.ts';
 import { listRefusalCodes, type PlannerResult } from '../../src/planner/planner-result.ts';
 import { revalidatePlan } from '../../src/planner/revalidate.ts';
-import { STEP_TYPES } from '../../src/lxd/steps.ts';
+import { buildStepArguments } from '../../src/lxd/steps.ts';
 import { buildDevice, buildInstance, buildWorkload } from '../support/observation/maintenance.ts';
 import { aSnap, NO_LEFTOVERS } from '../support/observation/member-facts.ts';
 import { NOW, UNREACHABLE } from '../support/observation/observation.ts';
@@ -145,13 +145,13 @@ describe.each(['evacuate m2 --move-instances', 'reboot m2 --move-instances'])('%
     const approved = requirePlan(plan(line, { hosts: { m2: withInstances({}) } }));
     const input = buildInput({ hosts: { m2: withInstances({}, { name: 'new' }) }, input: { confirmStop: 1 } });
     expect(approved.instancesStopped).toBe(1);
-    expect(revalidatePlan(approved, input, STEP_TYPES)).toMatchObject({ what: { says: { of: 'more-interrupted' } } });
+    expect(revalidatePlan(approved, input)).toMatchObject({ what: { says: { of: 'more-interrupted' } } });
   });
 });
 
 function buildEvacuateArguments(stages) {
   const { call } = stages.flatMap(({ steps }) => steps).find((step) => step.call.kind === 'evacuate');
-  return STEP_TYPES.evacuate.buildArguments(call);
+  return buildStepArguments(call);
 }
 
 describe('evacuate', () => {
@@ -329,12 +329,12 @@ describe('reboot', () => {
   test('takes the leader last, and keeps the approved order if the leader changes', () => {
     expect(listReboots(plan('reboot', { leader: 'm2' }))).toEqual(['m1', 'm3', 'm2']);
     expect(listReboots(plan('reboot m1 m3 m2'))).toEqual(['m3', 'm2', 'm1']);
-    expect(revalidatePlan(requirePlan(plan('reboot')), buildInput({ leader: 'm3' }), STEP_TYPES).kind).toBe('holds');
+    expect(revalidatePlan(requirePlan(plan('reboot')), buildInput({ leader: 'm3' })).kind).toBe('holds');
   });
 
   test('does not start if a host was rebooted since the approval', () => {
     const input = buildInput({ hosts: { m2: { bootId: 'f'.repeat(36) } } });
-    expect(revalidatePlan(requirePlan(plan('reboot')), input, STEP_TYPES).kind).toBe('changed');
+    expect(revalidatePlan(requirePlan(plan('reboot')), input).kind).toBe('changed');
   });
 
   test('with --needed, plans every host conditionally, and refuses an immediate run if none is due', () => {
@@ -560,7 +560,7 @@ describe.for(['evacuate', 'reboot'])('%s --stop-instances', (name) => {
       2,
       expect.stringMatching(/^2 instances will be stopped/),
     ]);
-    expect(revalidatePlan(requirePlan(result), buildInput({ hosts }), STEP_TYPES).kind).toBe('holds');
+    expect(revalidatePlan(requirePlan(result), buildInput({ hosts })).kind).toBe('holds');
   });
 
   test.for([{ backups: ['web/backup0'] }, { evacuateMode: 'live-migrate' }])(

@@ -3,7 +3,6 @@ import { requireMemberName } from '../../src/domain/common/ids.ts';
 import { ok } from '../../src/domain/common/result.ts';
 import type { MaintenanceFacts, MemberInstance } from '../../src/domain/observation/maintenance-facts.ts';
 import type { MemberFacts } from '../../src/domain/observation/observation.ts';
-import { STEP_TYPES } from '../../src/lxd/steps.ts';
 import { planOperation } from '../../src/planner/plan-operation.ts';
 import { listRefusalCodes, type PlannerResult } from '../../src/planner/planner-result.ts';
 import { getMessages } from '../../src/procedures/index.ts';
@@ -62,7 +61,7 @@ export function plan(line: string, state: State = {}): PlannerResult {
   const options = Object.fromEntries(
     words.filter((word) => word.startsWith('--')).map((word) => [word.slice(2), true]),
   );
-  return planOperation(buildInput(state), { name, members, options }, STEP_TYPES);
+  return planOperation(buildInput(state), { name, members, options });
 }
 
 export function listStages(result: PlannerResult): readonly string[] {

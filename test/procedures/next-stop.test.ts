@@ -1,6 +1,6 @@
 /** The gate that every stage passes before it stops a daemon. */
 import { expect, test } from 'vitest';
-import { findGateWaitS } from '../../src/domain/run/step-traits.ts';
+import { findGateWaitS } from '../../src/domain/run/step-gates.ts';
 import { captureStopBaseline, guardNextStop } from '../../src/procedures/shared/next-stop.ts';
 import { isAnyOutage } from '../../src/procedures/shared/plan-stops.ts';
 import { buildPlannerContext } from '../../src/procedures/shared/planner-context.ts';

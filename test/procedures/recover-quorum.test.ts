@@ -14,7 +14,6 @@ import { diagnose } from '../../src/advice/triage.ts';
 import type { Run } from '../../src/domain/run/run.ts';
 import { listUnrevertedChanges } from '../../src/domain/run/unreverted-changes.ts';
 import { createVerifyHistory, updateVerifyHistory } from '../../src/domain/verification/index.ts';
-import { STEP_TYPES } from '../../src/lxd/steps.ts';
 import { lockOutSpares, buildCertificates, buildRaft, LONG_SILENT } from '../support/observation/dead-members.ts';
 import { NO_LEFTOVERS } from '../support/observation/member-facts.ts';
 import type { MemberSpec } from '../support/observation/observation-spec.ts';
@@ -74,7 +73,7 @@ function buildInput(states: readonly State[], raft: readonly RaftNode[] = FIVE.s
 
 function planFrom(input: PlanInput, dead: string): PlannerResult {
   const members = dead.split(',').map(requireMemberName);
-  return planOperation(input, { name: 'recover-quorum', members, options: {} }, STEP_TYPES);
+  return planOperation(input, { name: 'recover-quorum', members, options: {} });
 }
 
 function plan(states: readonly State[], dead: string, raft?: readonly RaftNode[]): PlannerResult {
@@ -160,7 +159,7 @@ describe('the plan', () => {
   test('holds if the logs have become equal, but not if another is newer', () => {
     const approved = requirePlan(plan([at(2, 90), DEAD, DEAD, DEAD, at(2, 91)], 'm2,m3,m4'));
     const revalidate = (m1: State): string =>
-      revalidatePlan(approved, buildInput([m1, DEAD, DEAD, DEAD, at(2, 91)]), STEP_TYPES).kind;
+      revalidatePlan(approved, buildInput([m1, DEAD, DEAD, DEAD, at(2, 91)])).kind;
     expect([revalidate(at(2, 91)), revalidate(at(2, 92))]).toEqual(['holds', 'changed']);
   });
 });
@@ -271,7 +270,7 @@ describe('verification', () => {
     const history = buildHealthyHistory({ start: buildStartOf(planned) });
     const input = { observation, diagnosis: diagnose(observation, RELEASES), history };
     const instanceRecord = recordProbes(history.start, observation);
-    return listUnmetConditions({ ...input, instanceRecord, stepTypes: STEP_TYPES, plan: planned }).map(
+    return listUnmetConditions({ ...input, instanceRecord, plan: planned }).map(
       (unmet) => `${unmet.code === 'operation' ? unmet.says.of : unmet.code}${unmet.lasting ? '!' : ''}`,
     );
   }

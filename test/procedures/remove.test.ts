@@ -9,7 +9,6 @@ import { listUnmetConditions, getMessages } from '../../src/procedures/index.ts'
 import { checkStageGate, planOperation } from '../../src/planner/plan-operation.ts';
 import type { PlannerResult } from '../../src/planner/planner-result.ts';
 import { revalidatePlan } from '../../src/planner/revalidate.ts';
-import { STEP_TYPES } from '../../src/lxd/steps.ts';
 import { approveLabel, confirmDeadPrompt } from '../../src/messages/answers/buttons.ts';
 import { formatConfirmDeadRequired } from '../../src/messages/answers/decisions.ts';
 import { PLAN_CARD } from '../../src/messages/cards/plan.ts';
@@ -78,11 +77,7 @@ function buildInput({ observation = observe(), input, ...spec }: State) {
 }
 
 function plan(state: State = {}, member = 'm3', options = {}): PlannerResult {
-  return planOperation(
-    buildInput(state),
-    { name: 'remove', members: [requireMemberName(member)], options },
-    STEP_TYPES,
-  );
+  return planOperation(buildInput(state), { name: 'remove', members: [requireMemberName(member)], options });
 }
 
 function listStages(result: PlannerResult): readonly string[] {
@@ -418,7 +413,7 @@ describe('refusals', () => {
 
 describe('an approved plan', () => {
   const approved = requirePlan(plan({ entries: MIXED }));
-  const revalidate = (state: State) => revalidatePlan(approved, buildInput(state), STEP_TYPES);
+  const revalidate = (state: State) => revalidatePlan(approved, buildInput(state));
 
   test('keeps its targets when the numbers of instances change', () => {
     const members = [memberEntry('m1', { instances: 50 }), memberEntry('m2')];
@@ -452,7 +447,7 @@ describe('an approved plan', () => {
     const others = observe(SILENT, { facts: { ...own, instances: NO_INSTANCES, ...facts } }, { row });
     const { observation, diagnosis } = aPlanInput({ ...others, members: others.members.with(0, m1) });
     const baseline = { ...approved.baseline, instances: [{ member: 'm1', pids: [77] }] };
-    const input = { stepTypes: STEP_TYPES, plan: { ...approved, baseline }, observation, diagnosis };
+    const input = { plan: { ...approved, baseline }, observation, diagnosis };
     const unmet = listUnmetConditions({
       ...input,
       history: buildHealthyHistory({ start: buildStartOf({ baseline }) }),
@@ -522,7 +517,7 @@ test.for<readonly [string, State]>([
   ['heartbeats have stalled', { members: ['m1', 'm2', 'm3'].map((name) => memberEntry(name, { ageS: 40 })) }],
 ])('admission waits if %s for a moment, also beside a fenced member', ([, hiccup]) => {
   const fenced = { observation: observe(stopped('disabled')), port: 'refused' };
-  expect(revalidatePlan(requirePlan(plan(fenced)), buildInput({ ...fenced, ...hiccup }), STEP_TYPES)).toMatchObject({
+  expect(revalidatePlan(requirePlan(plan(fenced)), buildInput({ ...fenced, ...hiccup }))).toMatchObject({
     kind: 'changed',
     mayBeTransient: true,
   });

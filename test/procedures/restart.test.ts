@@ -12,7 +12,6 @@ import { checkStageGate, planOperation } from '../../src/planner/plan-operation.
 import { listRefusalCodes, type PlannerResult } from '../../src/planner/planner-result.ts';
 import { revalidatePlan } from '../../src/planner/revalidate.ts';
 import { diagnose } from '../../src/advice/triage.ts';
-import { STEP_TYPES } from '../../src/lxd/steps.ts';
 import { summarizePlan } from '../../src/messages/cards/plan-summary.ts';
 import { formatPlannerResult } from '../../src/messages/planner-result.ts';
 import { formatPlan } from '../../src/messages/plans/index.ts';
@@ -64,7 +63,7 @@ function plan(
   members: readonly string[] = [],
   maintenance: MaintenanceObservation = buildMaintenance(),
 ): PlannerResult {
-  return planOperation(aPlanInput(observation, { maintenance }), request(members), STEP_TYPES);
+  return planOperation(aPlanInput(observation, { maintenance }), request(members));
 }
 
 function listStages(result: PlannerResult): readonly string[] {
@@ -163,7 +162,7 @@ describe('the plan', () => {
   });
 
   test('restarts only snapd with --snapd, whatever the state of LXD', () => {
-    const result = planOperation(aPlanInput(downgradedAll()), request(['m2'], { snapd: true }), STEP_TYPES);
+    const result = planOperation(aPlanInput(downgradedAll()), request(['m2'], { snapd: true }));
     expect(listStages(result)).toEqual(['restart-snapd m2']);
   });
 
@@ -171,7 +170,7 @@ describe('the plan', () => {
     const facts = { settings: { offlineThresholdS: null, healingThresholdS: 30, shutdownTimeoutMin: null } };
     const states = [{ facts }, { facts }, { facts }];
     const moved = aPlanInput(observe(states, {}, 'm2'), { maintenance: buildMaintenance() });
-    expect(revalidatePlan(requirePlan(plan(observe(states))), moved, STEP_TYPES)).toEqual({ kind: 'holds' });
+    expect(revalidatePlan(requirePlan(plan(observe(states))), moved)).toEqual({ kind: 'holds' });
   });
 
   test('has a gate against an outage that the card did not announce', () => {
@@ -324,11 +323,7 @@ describe('the operation that recover plans', () => {
 describe('a cluster that is down', () => {
   const planStart = (facts: Partial<MemberFacts>) =>
     requirePlan(
-      planOperation(
-        aPlanInput(observe([1, 2, 3].map(() => ({ ...STOPPED, build: '5.21.3', facts })))),
-        request(),
-        STEP_TYPES,
-      ),
+      planOperation(aPlanInput(observe([1, 2, 3].map(() => ({ ...STOPPED, build: '5.21.3', facts })))), request()),
     );
 
   test('is verified by the live rows, because a dump can predate a member that has joined again', () => {

@@ -4,7 +4,6 @@ import { requireMemberName } from '../../src/domain/common/ids.ts';
 import type { RaftNode } from '../../src/domain/observation/observation.ts';
 import { checkStageGate, planOperation } from '../../src/planner/plan-operation.ts';
 import type { PlannerResult } from '../../src/planner/planner-result.ts';
-import { STEP_TYPES } from '../../src/lxd/steps.ts';
 import { summarizeLosses } from '../../src/messages/cards/plan-summary.ts';
 import { failedStart, journal } from '../support/observation/member-logs.ts';
 import { buildRaft } from '../support/observation/maintenance.ts';
@@ -42,7 +41,7 @@ function buildInput(states: readonly State[], { indexes = [90, null, 91], roles 
 }
 
 function plan(states: readonly State[], logs?: Logs): PlannerResult {
-  return planOperation(buildInput(states, logs), { name: 'resync', members: [M2], options: {} }, STEP_TYPES);
+  return planOperation(buildInput(states, logs), { name: 'resync', members: [M2], options: {} });
 }
 
 function checkGate(check: string, states: readonly State[], logs?: Logs): readonly string[] {

@@ -6,7 +6,6 @@ import { listTightPools } from '../../src/domain/maintenance/stop-checks/space.t
 import type { InstalledKernel } from '../../src/domain/observation/boot-facts.ts';
 import type { MaintenanceFacts, MemberInstance } from '../../src/domain/observation/maintenance-facts.ts';
 import type { MemberFacts } from '../../src/domain/observation/observation.ts';
-import { STEP_TYPES } from '../../src/lxd/steps.ts';
 import { checkStageGate, planOperation } from '../../src/planner/plan-operation.ts';
 import type { Reason } from '../../src/procedures/shared/reasons.ts';
 import { aPlanInput, requirePlan } from '../support/decisions/planning.ts';
@@ -37,7 +36,7 @@ function buildInput({ evacuated, facts = {}, hosts }: State) {
 function plan(line: string, state: State) {
   const [name, member, ...flags] = line.split(' ');
   const options = Object.fromEntries(flags.map((flag) => [flag.slice(2), true]));
-  return planOperation(buildInput(state), { name, members: [requireMemberName(member)], options }, STEP_TYPES);
+  return planOperation(buildInput(state), { name, members: [requireMemberName(member)], options });
 }
 
 function toBlockers(reasons: readonly Reason[]): readonly object[] {

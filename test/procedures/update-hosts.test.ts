@@ -3,7 +3,6 @@ import { describe, expect, test } from 'vitest';
 import { err, ok } from '../../src/domain/common/result.ts';
 import { computePlanDigest } from '../../src/domain/plan/digest.ts';
 import { compilePlan } from '../../src/lxd/compile.ts';
-import { STEP_TYPES } from '../../src/lxd/steps.ts';
 import { summarizePlan } from '../../src/messages/cards/plan-summary.ts';
 import { formatPlannerResult } from '../../src/messages/planner-result.ts';
 import { revalidatePlan } from '../../src/planner/revalidate.ts';
@@ -134,7 +133,7 @@ describe('update-hosts', () => {
   test('still holds at its start after a host has rebooted', () => {
     const approved = requirePlan(plan('update-hosts m1', staged({ m1: OPENSSL })));
     const rebooted = { ...CURRENT, hosts: { m1: { bootId: '0f0e0d0c-0000-4000-8000-00000000abcd' } } };
-    expect(revalidatePlan(approved, buildInput(rebooted), STEP_TYPES)).toEqual({ kind: 'holds' });
+    expect(revalidatePlan(approved, buildInput(rebooted))).toEqual({ kind: 'holds' });
   });
 });
 
@@ -142,7 +141,7 @@ describe('a conditional reboot', () => {
   test('can be scheduled before any host is due, and holds whichever is due at the start', () => {
     const approved = requirePlan(plan('reboot --needed', { ...CURRENT, input: { isScheduled: true } }));
     for (const members of [{}, { m3: { facts: { isRebootRequired: true } } }])
-      expect(revalidatePlan(approved, buildInput({ ...CURRENT, members }), STEP_TYPES)).toEqual({ kind: 'holds' });
+      expect(revalidatePlan(approved, buildInput({ ...CURRENT, members }))).toEqual({ kind: 'holds' });
   });
 
   const unfinished = { packages: [{ name: 'zfs-dkms', isHalfInstalled: false }], isBusy: false };

@@ -8,7 +8,6 @@ import type { ClusterObservation } from '../../src/domain/observation/observatio
 import { planRecovery } from '../../src/planner/index.ts';
 import { diagnose } from '../../src/advice/triage.ts';
 import { releaseTable } from '../../src/lxd/data/index.ts';
-import { STEP_TYPES } from '../../src/lxd/steps.ts';
 import { bootCluster } from '../../src/simulator/scenario-actions.ts';
 import { type AdvisedCluster, type CommandResult, followAdvice } from '../support/contract/follow-advice.ts';
 import { aCluster } from '../support/observation/cluster.ts';
@@ -27,7 +26,7 @@ function recover(simulation: Simulation, observation: ClusterObservation): Comma
   const diagnosis = diagnose(observation, releaseTable);
   const cluster = { ...CLUSTER, members: observation.configured };
   const options = { strategy: null, instances: 'keep', confirmStop: null, run: null } as const;
-  const planned = planRecovery({ cluster, observation, diagnosis, releases: releaseTable, ...options }, STEP_TYPES);
+  const planned = planRecovery({ cluster, observation, diagnosis, releases: releaseTable, ...options });
   if (planned.kind === 'refusal') return { code: 1, output: planned.reasons.map(({ code }) => code).join(' ') };
   expect(planned.plan.strategy).toBe('align-revision');
   for (const { member, call } of planned.plan.stages.flatMap(({ steps }) => steps)) {

@@ -2,7 +2,6 @@
 import type { AppDeps } from '../context/deps.ts';
 import type { Diagnosis } from '../../domain/diagnosis/types.ts';
 import type { Triage } from '../../domain/remediation/triage.ts';
-import { STEP_TYPES } from '../../lxd/steps.ts';
 import { formatFindingText } from '../../advice/finding-advice.ts';
 import { listStateObservations, type StateObservation } from '../../domain/run/state-observation.ts';
 import { loadRecord, saveRecord } from './stored-record.ts';
@@ -183,7 +182,7 @@ function loadStepObservations(
   cluster: ClusterName,
 ): readonly StateObservation[] {
   const runs = store.listRuns({ cluster, limit: 1 });
-  return runs.flatMap((run) => listStateObservations(STEP_TYPES, run));
+  return runs.flatMap((run) => listStateObservations(run));
 }
 
 /**

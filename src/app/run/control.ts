@@ -13,7 +13,6 @@ import { authorizeManualOverride } from '../../domain/policy/policy.ts';
 import { requiresApprover } from '../../domain/run/manual-override.ts';
 import { isEnded, listOpenSteps, acceptsDecision, type Run } from '../../domain/run/run.ts';
 import { listUnrevertedChanges } from '../../domain/run/unreverted-changes.ts';
-import { STEP_TYPES } from '../../lxd/steps.ts';
 import { toAccessRefusalReason } from '../../messages/access.ts';
 import { formatBlockingRunCommands, formatStepNeedsNoDecision } from '../../messages/answers/control.ts';
 import { formatAbortAccepted, formatClusterNotConfigured } from '../../messages/answers/decisions.ts';
@@ -108,7 +107,7 @@ export async function resume(ctx: CommandContext, run: Run, decision: ResumeDeci
     member: decision.member === null ? null : (namedStep?.member ?? null),
   };
   const missing = decision.step !== null && namedStep === undefined;
-  const needsApprover = run.state === 'paused' && requiresApprover(STEP_TYPES, run, requested);
+  const needsApprover = run.state === 'paused' && requiresApprover(run, requested);
   const title = formatRefusedActionTitle('resume', run.id);
   const roleRefusal = needsApprover ? await checkManualOverride(ctx, run) : checkRunRole(ctx, run);
   const blocker =

@@ -3,7 +3,6 @@ import { declaresDead, type Operation } from '../../domain/common/operation-name
 import type { OperationRequest } from '../../domain/plan/operations/requests.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import { planOperation } from '../../planner/plan-operation.ts';
-import { STEP_TYPES } from '../../lxd/steps.ts';
 import { formatRefusedCommandTitle } from '../../messages/answers/refusal-titles.ts';
 import type { CommandContext } from '../context/command-context.ts';
 import { refuse } from '../context/error-replies.ts';
@@ -81,5 +80,5 @@ export async function planRequestedOperation(
   const settings = { cluster, releases: deps.releases, instances: 'keep', confirmStop: 'at-approval' } as const;
   const host = deps.ownHost === undefined ? {} : { ownHost: deps.ownHost };
   const facts = { observation, diagnosis, maintenance, ...(raftLogs && { raftLogs }) };
-  return planOperation({ ...settings, ...details, ...host, ...facts }, request, STEP_TYPES);
+  return planOperation({ ...settings, ...details, ...host, ...facts }, request);
 }

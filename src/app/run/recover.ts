@@ -16,7 +16,6 @@ import { planRecovery, type PlanInput } from '../../planner/index.ts';
 import type { PlannerResult } from '../../planner/planner-result.ts';
 import { diagnose } from '../../advice/triage.ts';
 import type { Run } from '../../domain/run/run.ts';
-import { STEP_TYPES } from '../../lxd/steps.ts';
 import { formatOfRequiresRollback } from '../../messages/answers/control.ts';
 import { requireCluster } from '../context/cluster-lookup.ts';
 import type { CommandContext } from '../context/command-context.ts';
@@ -92,7 +91,7 @@ export async function recover(ctx: CommandContext, cluster: ClusterConfig, reque
         confirmStop: 'at-approval',
         run,
       };
-      const decided = planRecovery(input, STEP_TYPES);
+      const decided = planRecovery(input);
       if (decided.kind === 'refusal' || holders.length === 0) return decided;
       return { ...decided, plan: { ...decided.plan, takesOver: holders } };
     },

@@ -6,7 +6,6 @@
 import { hasSentChange, listPauseReasons } from '../../domain/run/admission.ts';
 import { buildReplanAdvice, type Run } from '../../domain/run/run.ts';
 import type { RunEvent } from '../../domain/timeline/event-payloads.ts';
-import { STEP_TYPES } from '../../lxd/steps.ts';
 import { META_KEYS } from '../../ports/meta-keys.ts';
 import type { StateChange, Store } from '../../ports/store.ts';
 import { formatRunEvents } from '../../messages/runs/run.ts';
@@ -32,7 +31,7 @@ export async function stopRestoredRuns(store: Omit<Store, 'close'>, now: number)
 }
 
 function buildStateChange(run: Run, restored: RunEvent<'restored'>, now: number): StateChange {
-  const to = hasSentChange(STEP_TYPES, run) ? 'paused' : 'stale';
+  const to = hasSentChange(run) ? 'paused' : 'stale';
   const explanation: readonly RunEvent[] =
     to === 'stale'
       ? [restored, buildReplanAdvice(run)]

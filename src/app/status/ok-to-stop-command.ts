@@ -8,7 +8,6 @@ import { requireCluster } from '../context/cluster-lookup.ts';
 import type { CommandContext } from '../context/command-context.ts';
 import { inspectCluster } from './inspect-cluster.ts';
 import { planOperation } from '../../planner/plan-operation.ts';
-import { STEP_TYPES } from '../../lxd/steps.ts';
 import { getPackaging } from '../../domain/observation/packaging.ts';
 import { getDiagnosisContext } from '../../domain/diagnosis/diagnosis-context.ts';
 
@@ -43,7 +42,7 @@ export async function showOkToStop(
   const view = {
     cluster: cluster.name,
     scope,
-    canPlan: planOperation(input, request, STEP_TYPES).kind === 'plan',
+    canPlan: planOperation(input, request).kind === 'plan',
     assessment: assessStop(getDiagnosisContext(observation, deps.releases), {
       maintenance,
       member,

@@ -18,7 +18,6 @@ import { markRepair } from '../../planner/repair.ts';
 import { predictDowntime, predictWait } from '../../domain/run/downtime.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { withoutMembers, withoutStaleEntries } from '../../procedures/shared/stale-entries.ts';
-import { STEP_TYPES } from '../../lxd/steps.ts';
 import { compilePlan } from '../../lxd/compile.ts';
 import {
   formatChannelNotSwitched,
@@ -238,19 +237,16 @@ function planForTarget(
   options: { readonly to: string | null; readonly run: RunId | null } & Partial<Tracking>,
 ): PlanResult {
   return formatPlannerResult(
-    planRecovery(
-      {
-        observation,
-        diagnosis,
-        cluster,
-        releases: deps.releases,
-        strategy: 'upgrade',
-        ...options,
-        instances: 'keep',
-        confirmStop: 'at-approval',
-      },
-      STEP_TYPES,
-    ),
+    planRecovery({
+      observation,
+      diagnosis,
+      cluster,
+      releases: deps.releases,
+      strategy: 'upgrade',
+      ...options,
+      instances: 'keep',
+      confirmStop: 'at-approval',
+    }),
   );
 }
 

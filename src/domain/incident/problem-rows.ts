@@ -6,7 +6,7 @@ import { TOGETHER_MS } from '../problems/record.ts';
 import { isHostDown, isOnlyLossOfSight } from '../problems/sightings.ts';
 import { type Candidate, explains, isDaemonState, isSymptom } from '../problems/symptoms.ts';
 import type { Run, StepRecord } from '../run/run.ts';
-import { getStepTraits } from '../run/step-traits.ts';
+import { getStepTraits } from '../plan/step-table.ts';
 import { getStepKind, isSkipped } from '../run/steps.ts';
 import { createOverlapFinder } from '../time/overlap-finder.ts';
 import { MINUTE_MS } from '../time/units.ts';
@@ -279,7 +279,7 @@ function addresses(step: StepRecord, { kind, member, end }: OwnedProblem): boole
   const { repair } = getStepTraits(getStepKind(step));
   // What starts a stopped daemon also ends its member's outage.
   const { repairedBy, followsAbsence } = getProblemTraits(kind === 'outage' ? 'daemon-down' : kind);
-  if (repair === null) return false;
+  if (repair === undefined) return false;
   if (end?.reason === 'member-removed') return repair === 'removal';
   if (repairedBy !== 'restart') return repair === repairedBy;
   // A change of versions lets daemons start on members that it does not touch.

@@ -12,7 +12,7 @@ import type { RunInstanceRecord } from '../run/instance-record.ts';
 import { listRunDowntimes } from './run-downtimes.ts';
 import type { Run } from '../run/run.ts';
 import type { MemberState } from '../cluster/member-state.ts';
-import { getStepTraits } from '../run/step-traits.ts';
+import { getStepTraits } from '../plan/step-table.ts';
 import { getStepKind, hasActed } from '../run/steps.ts';
 import type { ChainLink } from '../timeline/timeline-chain.ts';
 import { orderTimeline, type OrderedEntry } from '../timeline/timeline-order.ts';

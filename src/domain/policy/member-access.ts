@@ -3,7 +3,8 @@
  * run. The members enforce their own policy regardless. Whatever a member has not reported counts as not allowed.
  */
 import { memberNames, type MemberName } from '../common/ids.ts';
-import { GROUP_BY_STEP, STEP_GROUPS, type StepGroup } from '../plan/step-groups.ts';
+import { STEP_TABLE } from '../plan/step-table.ts';
+import { STEP_GROUPS, type StepGroup } from '../plan/step-groups.ts';
 import type { StepKind } from '../plan/step-kinds.ts';
 import type { AccessProblem } from '../plan/member-access.ts';
 import type { ClusterConfig } from '../observation/cluster-config.ts';
@@ -163,6 +164,6 @@ function findGroupProblems(
 }
 
 function listNeededGroups(steps: readonly MemberStep[], owner: HasPackaging): readonly StepGroup[] {
-  const needed = steps.map(({ call }) => toMemberGroup(GROUP_BY_STEP[call.kind], owner));
+  const needed = steps.map(({ call }) => toMemberGroup(STEP_TABLE[call.kind].group, owner));
   return STEP_GROUPS.filter((group) => needed.includes(group));
 }

@@ -3,7 +3,7 @@
  * itself is in `src/engine/admission/admit.ts`.
  */
 import { declaresDead } from '../common/operation-names.ts';
-import { changesMember, type StepTraitsByKind } from '../plan/step-type.ts';
+import { changesMember } from '../plan/step-table.ts';
 import type { ApprovalCountParams } from '../timeline/access-params.ts';
 import type { RunEvent } from '../timeline/event-payloads.ts';
 import { isReplanRefused, type Run, type RunState } from './run.ts';
@@ -26,8 +26,8 @@ export interface ApprovalStatus {
 }
 
 /** Whether a step that changes a member may have run, whatever its outcome. */
-export function hasSentChange(stepTypes: StepTraitsByKind, run: Run): boolean {
-  return listRunSteps(run).some((step) => changesMember(stepTypes, step) && mayHaveRun(step.record));
+export function hasSentChange(run: Run): boolean {
+  return listRunSteps(run).some((step) => changesMember(step) && mayHaveRun(step.record));
 }
 
 /** Returns the approval request of a paused run that cannot continue without another approval. */

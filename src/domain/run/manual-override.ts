@@ -4,7 +4,7 @@
  */
 import type { MemberName, RunId } from '../common/ids.ts';
 import type { RunEvent } from '../timeline/event-payloads.ts';
-import { findStepType, type StepTraitsByKind } from '../plan/step-type.ts';
+import { getStepTraits } from '../plan/step-table.ts';
 import { listOpenSteps, type Run, type StepRecord, type OperatorDecision } from './run.ts';
 
 export interface ResumeRequest {
@@ -30,25 +30,18 @@ export function listDecisionSteps(run: Pick<Run, 'steps'>, { step, member }: Ope
 }
 
 /** Whether the decision overrides a step that changes or protects something, or overrides the verification itself. */
-export function requiresApprover(
-  stepTypes: StepTraitsByKind,
-  run: Pick<Run, 'steps' | 'plan'>,
-  decision: OperatorDecision,
-): boolean {
+export function requiresApprover(run: Pick<Run, 'steps' | 'plan'>, decision: OperatorDecision): boolean {
   if (decision.verdict !== 'done') return false;
   const targeted = listDecisionSteps(run, decision);
-  return targeted.length === 0 || targeted.some((step) => isSignificantStep(stepTypes, run, step));
+  return targeted.length === 0 || targeted.some((step) => isSignificantStep(run, step));
 }
 
 /**
  * Lists the steps that were marked as done manually and that verification does not check again, grouped by user. Empty
  * if Lockstep observed all of them itself.
  */
-export function listManualOverrides(
-  stepTypes: StepTraitsByKind,
-  run: Pick<Run, 'steps' | 'plan'>,
-): readonly RunEvent<'vouched'>[] {
-  const overridden = run.steps.filter((step) => step.takenBy !== undefined && isSignificantStep(stepTypes, run, step));
+export function listManualOverrides(run: Pick<Run, 'steps' | 'plan'>): readonly RunEvent<'vouched'>[] {
+  const overridden = run.steps.filter((step) => step.takenBy !== undefined && isSignificantStep(run, step));
   const people = [...new Set(overridden.flatMap(({ takenBy }) => takenBy ?? []))];
   return people.map((by) => {
     const steps = overridden.filter(({ takenBy }) => takenBy === by).map(({ id, member }) => ({ id, member }));
@@ -60,11 +53,7 @@ export function listManualOverrides(
  * A step is significant unless verification checks it again. All other steps either change something or guard the next
  * step.
  */
-function isSignificantStep(
-  stepTypes: StepTraitsByKind,
-  { plan }: Pick<Run, 'plan'>,
-  { id, member }: StepRecord,
-): boolean {
+function isSignificantStep({ plan }: Pick<Run, 'plan'>, { id, member }: StepRecord): boolean {
   const planned = plan.stages.flatMap(({ steps }) => steps).find((step) => step.id === id && step.member === member);
-  return planned === undefined || findStepType(stepTypes, planned)?.isReverified !== true;
+  return planned === undefined || getStepTraits(planned.call.kind).isReverified !== true;
 }

@@ -6,7 +6,7 @@ import type { MemberName } from '../common/ids.ts';
 import type { PlanStep } from '../plan/step.ts';
 import type { Run, StepRecord } from './run.ts';
 import type { MemberState } from '../cluster/member-state.ts';
-import { changesMember, findStepType, type StepTraitsByKind } from '../plan/step-type.ts';
+import { changesMember, getStepTraits } from '../plan/step-table.ts';
 
 export interface StateObservation {
   readonly member: MemberName;
@@ -20,27 +20,20 @@ export interface StateObservation {
 type ObservableRun = Pick<Run, 'plan' | 'steps' | 'startedAt' | 'createdAt'>;
 
 /** Returns null if the step proves nothing about its member's state. `at` is when the step completed. */
-export function getStateObservation(
-  stepTypes: StepTraitsByKind,
-  run: ObservableRun,
-  step: PlanStep,
-  at: number,
-): StateObservation | null {
+export function getStateObservation(run: ObservableRun, step: PlanStep, at: number): StateObservation | null {
   const { member } = step;
-  const state = findStepType(stepTypes, step)?.proves;
-  return state === undefined
-    ? null
-    : { member, state, at, since: Math.min(at, getLastUnchangedTime(stepTypes, run, step)) };
+  const state = getStepTraits(step.call.kind).proves;
+  return state === undefined ? null : { member, state, at, since: Math.min(at, getLastUnchangedTime(run, step)) };
 }
 
 /** Lists the observations from all of the run's steps, oldest first. */
-export function listStateObservations(stepTypes: StepTraitsByKind, run: ObservableRun): readonly StateObservation[] {
+export function listStateObservations(run: ObservableRun): readonly StateObservation[] {
   return run.plan.stages
     .flatMap(({ steps }) => steps)
     .flatMap((step) => {
       const record = findStepRecord(run, step);
       if (record?.state !== 'done' || record.endedAt === null || record.takenBy !== undefined) return [];
-      return getStateObservation(stepTypes, run, step, record.endedAt) ?? [];
+      return getStateObservation(run, step, record.endedAt) ?? [];
     })
     .toSorted((a, b) => a.at - b.at);
 }
@@ -50,11 +43,11 @@ export function listStateObservations(stepTypes: StepTraitsByKind, run: Observab
  * or else the start of the run. If that step was sent more than once, the effective attempt is unknown, so the start of
  * the run is used.
  */
-function getLastUnchangedTime(stepTypes: StepTraitsByKind, run: ObservableRun, until: PlanStep): number {
+function getLastUnchangedTime(run: ObservableRun, until: PlanStep): number {
   const began = run.startedAt ?? run.createdAt;
   const own = run.plan.stages.flatMap(({ steps }) => steps).filter(({ member }) => member === until.member);
   const stepsSoFar = own.slice(0, own.findIndex(({ id }) => id === until.id) + 1);
-  const last = stepsSoFar.findLast((step) => changesMember(stepTypes, step));
+  const last = stepsSoFar.findLast((step) => changesMember(step));
   const record = last === undefined ? undefined : findStepRecord(run, last);
   return record?.attempts === 1 ? (record.startedAt ?? began) : began;
 }

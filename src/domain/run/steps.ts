@@ -1,7 +1,7 @@
 /** Joins a run's planned steps with their current records, and computes the run's progress through its stages. */
 import type { PlanStage, PlanStep } from '../plan/step.ts';
 import type { Run, StepRecord, StepState } from './run.ts';
-import { getStepTraits } from './step-traits.ts';
+import { getStepTraits } from '../plan/step-table.ts';
 import type { StepKind } from '../plan/step-kinds.ts';
 import type { MemberName } from '../common/ids.ts';
 
@@ -125,8 +125,8 @@ export function findReturn(steps: readonly RunStep[], step: RunStep): RunStep | 
 export function listInterruptedMembers(run: Run): readonly MemberName[] {
   const steps = listRunSteps(run);
   const stops = steps.filter(({ call, record }) => {
-    const { effect } = getStepTraits(call.kind);
-    return mayHaveRun(record) && effect !== null && effect !== 'instances';
+    const { disrupts } = getStepTraits(call.kind);
+    return mayHaveRun(record) && disrupts !== undefined && disrupts !== 'instances';
   });
   return [...new Set(stops.filter((step) => findReturn(steps, step) === undefined).map(({ member }) => member))];
 }

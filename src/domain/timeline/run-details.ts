@@ -3,6 +3,7 @@
  * why a plan no longer matches the cluster.
  */
 import type { StepParams } from '../plan/step-kinds.ts';
+import type { StepChangeKind } from '../plan/step-type.ts';
 import type { RunType } from '../common/operation-names.ts';
 import type { ClusterName, MemberName } from '../common/ids.ts';
 import type { DaemonPhase, Reachability } from '../observation/observation.ts';
@@ -196,26 +197,7 @@ export type StepNote =
 
 /** A change that a run has made before it paused or ended early. */
 export interface LeftChange {
-  readonly change:
-    | 'stopped'
-    | 'instances-stopped'
-    | 'started'
-    | 'snapd-restarted'
-    | 'rebooted'
-    | 'hold'
-    | 'change-ended'
-    | 'installed'
-    | 'updated'
-    | 'updates-unfinished'
-    | 'site-check'
-    | 'counts'
-    | 'database-discarded'
-    | 'dump'
-    | 'rescued'
-    | 'removed'
-    | 'certificate'
-    | 'copies'
-    | 'healing-patch';
+  readonly change: StepChangeKind;
   readonly members: readonly MemberName[];
   /** False if a step was sent but is not known to have finished. */
   readonly isSure: boolean;

@@ -7,7 +7,7 @@ import type { MemberAssessment } from '../diagnosis/types.ts';
 import type { MemberFacts } from '../observation/observation.ts';
 import { getPackaging } from '../observation/packaging.ts';
 import type { MemberTarget } from '../plan/baseline.ts';
-import { findStepType } from '../plan/step-type.ts';
+import { getStepTraits } from '../plan/step-table.ts';
 import type { VerificationInput, UnmetCondition } from './types.ts';
 import { isLive } from '../cluster/freshness.ts';
 
@@ -41,7 +41,7 @@ function checkProcess({ input, target, facts }: MemberCheckInput): readonly Unme
   const starts = input.plan.stages
     .flatMap(({ steps }) => steps)
     .filter(({ call }) => call.kind !== 'install-staged' || getPackaging(input.plan).hasSnapd)
-    .some((step) => step.member === member && findStepType(input.stepTypes, step)?.startsDaemon === true);
+    .some((step) => step.member === member && getStepTraits(step.call.kind).replacesProcess === true);
   const before = input.history.start.pids[member] ?? null;
   const now = facts.process?.pid ?? null;
   if (!starts || before === null) return [];

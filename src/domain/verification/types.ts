@@ -6,7 +6,6 @@ import type { Baseline } from '../plan/baseline.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { RunInstanceRecord } from '../run/instance-record.ts';
 import type { UnmetCheckParams } from '../timeline/run-details.ts';
-import type { StepTraitsByKind } from '../plan/step-type.ts';
 
 /** Values captured when the run starts, because they cannot be read later. They are stored with the run. */
 export interface StartRecord {
@@ -59,7 +58,6 @@ export interface VerifyHistory {
 export type UnmetCondition = UnmetCheckParams & { readonly lasting: boolean };
 
 export interface VerificationInput {
-  readonly stepTypes: StepTraitsByKind;
   readonly plan: Plan;
   readonly observation: ClusterObservation;
   readonly diagnosis: Diagnosis;

@@ -6,7 +6,8 @@
  */
 import type { MemberName } from '../common/ids.ts';
 import { isRunInProgress, type Run } from '../run/run.ts';
-import { ANNOUNCED_RESTART_S, getStepTraits } from '../run/step-traits.ts';
+import { getStepTraits } from '../plan/step-table.ts';
+import { ANNOUNCED_RESTART_S } from '../run/step-gates.ts';
 import { findReturn, listRunSteps, type RunStep } from '../run/steps.ts';
 import { isHostMaintenance } from '../common/operation-names.ts';
 import { isStrategy } from '../common/strategy-names.ts';
@@ -89,11 +90,11 @@ function listEffects(run: Run): readonly AnnouncedEffect[] {
   const steps = listRunSteps(run);
   // An installation can take long, and disrupts nothing. Earlier hosts are back by then.
   if (steps.some(({ call, record }) => call.kind === 'install-updates' && record.state === 'started')) return [];
-  const disruptive = steps.filter(({ call }) => getStepTraits(call.kind).effect !== null);
+  const disruptive = steps.filter(({ call }) => getStepTraits(call.kind).disrupts !== undefined);
   const sent = disruptive.filter(({ record }) => record.state !== 'pending');
   const current = (sent.at(-1) ?? disruptive[0])?.stage.steps.map(({ member }) => member) ?? [];
   const isBack = (step: RunStep): boolean =>
-    getStepTraits(step.call.kind).effect === 'instances' || findReturn(steps, step) !== undefined;
+    getStepTraits(step.call.kind).disrupts === 'instances' || findReturn(steps, step) !== undefined;
   const working = (sent.length > 0 ? sent : disruptive.filter(({ stage }) => stage === disruptive[0]?.stage)).filter(
     (step) => current.includes(step.member) || !isBack(step),
   );
@@ -102,7 +103,7 @@ function listEffects(run: Run): readonly AnnouncedEffect[] {
   return [
     ...working.map((step) => ({
       member: step.member,
-      effect: getStepTraits(step.call.kind).effect ?? 'daemon',
+      effect: getStepTraits(step.call.kind).disrupts ?? 'daemon',
       // During a version change, daemons wait for each other and fail until the whole run has ended.
       ...(run.plan.operation === undefined ? OPEN_ENDED : limitEffect(steps, step)),
     })),
@@ -112,7 +113,7 @@ function listEffects(run: Run): readonly AnnouncedEffect[] {
 }
 
 function limitEffect(steps: readonly RunStep[], step: RunStep): Pick<AnnouncedEffect, 'until' | 'startsBy'> {
-  const { effect, startsDaemon } = getStepTraits(step.call.kind);
+  const { disrupts: effect, startsDaemon } = getStepTraits(step.call.kind);
   if (effect === 'instances') return OPEN_ENDED;
   const until = (findReturn(steps, step)?.record.endedAt ?? Infinity) + RETURN_MS;
   // After a boot, the daemon's start waits for other units. A later step may stop it again.
@@ -121,7 +122,7 @@ function limitEffect(steps: readonly RunStep[], step: RunStep): Pick<AnnouncedEf
     .slice(steps.indexOf(step) + 1)
     .some(
       ({ call, member, record }) =>
-        member === step.member && record.state !== 'pending' && getStepTraits(call.kind).effect !== null,
+        member === step.member && record.state !== 'pending' && getStepTraits(call.kind).disrupts !== undefined,
     );
   const restartedAt = isRestart && isLast ? step.record.endedAt : null;
   return { until, startsBy: (restartedAt ?? Infinity) + ANNOUNCED_RESTART_S * 1000 };

@@ -10,14 +10,13 @@
  * `test/architecture.test.ts`).
  */
 import type { MemberName } from '../../domain/common/ids.ts';
-import { findStepType } from '../../domain/plan/step-type.ts';
+import { getStepTraits } from '../../domain/plan/step-table.ts';
 import { hasSentChange } from '../../domain/run/admission.ts';
 import { isScheduled, type Run } from '../../domain/run/run.ts';
 import { listRunSteps } from '../../domain/run/steps.ts';
 import type { RunEvent } from '../../domain/timeline/event-payloads.ts';
 import type { NewTimelineEntry } from '../../domain/timeline/timeline.ts';
 import { buildStartRecord } from '../../domain/verification/index.ts';
-import { STEP_TYPES } from '../../lxd/steps.ts';
 import type { RunContext } from '../run-context.ts';
 import type { AdmissionDenial } from '../outcome.ts';
 import { acquireLease, confirmLease, grantLease, releaseUnlessRunning, revokeLease } from '../lease/run-lease.ts';
@@ -134,7 +133,7 @@ async function checkIntactLease(context: RunContext, run: Run, { until, silent }
 
 async function checkLostLease(context: RunContext, run: Run, why: readonly RunEvent[]): Promise<AdmissionCheck> {
   // The run has changed nothing, so a new plan costs no more than a new approval.
-  if (!hasSentChange(STEP_TYPES, run)) return deny('new-plan', ...why);
+  if (!hasSentChange(run)) return deny('new-plan', ...why);
   if (run.state === 'running') return deny('new-approval', ...why);
   // Probe first, so that no approval is requested and no lock is acquired for steps that cannot run anyway.
   const plan = await checkPlan(context, run, { isLeaseLost: true });
@@ -190,7 +189,7 @@ async function findUnrecordedStep(
 ): Promise<AdmissionDenial | null> {
   const unsent = listRunSteps(run).filter(
     (step) =>
-      findStepType(STEP_TYPES, step)?.leavesRunArtifacts && step.record.attempts === 0 && !silent.includes(step.member),
+      getStepTraits(step.call.kind).leavesRunArtifacts && step.record.attempts === 0 && !silent.includes(step.member),
   );
   const checks = await Promise.all(unsent.map((step) => checkPostcondition(context, step)));
   const executed = unsent.find((_step, index) => checks[index]?.kind === 'done');

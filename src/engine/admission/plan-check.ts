@@ -10,7 +10,6 @@ import { findProcedureMismatch, findPlanMismatch } from '../../planner/remaining
 import { isRepeatRefused, mayRowsBeStale, revalidatePlan } from '../../planner/revalidate.ts';
 import { hasSentChange } from '../../domain/run/admission.ts';
 import type { Run } from '../../domain/run/run.ts';
-import { STEP_TYPES } from '../../lxd/steps.ts';
 import { formatPlanChange, formatStillChecking } from '../../messages/plan-changes.ts';
 import { reprobeForPlan, buildPlanInput, type RunSnapshot } from '../reprobe.ts';
 import type { RunContext } from '../run-context.ts';
@@ -83,7 +82,7 @@ export function findDifference(
   snapshot: RunSnapshot,
   lease: { readonly isLeaseLost: boolean },
 ): PlanDifference | null {
-  if (hasSentChange(STEP_TYPES, run)) {
+  if (hasSentChange(run)) {
     const mismatch =
       findPlanMismatch(run, snapshot, lease) ?? findProcedureMismatch(run, buildPlanInput(context, run, snapshot));
     if (mismatch === null) return null;
@@ -101,13 +100,13 @@ export function findDifference(
     return { what: { code: 'misfit', misfit: mismatch }, topic: canonicalJson(mismatch), mayBeTransient };
   }
   const input = buildPlanInput(context, run, snapshot);
-  const revalidation = revalidatePlan(run.plan, input, STEP_TYPES);
+  const revalidation = revalidatePlan(run.plan, input);
   if (revalidation.kind === 'holds') return null;
   return {
     what: toChangeEvent(revalidation.what, getPackaging(run.plan)),
     topic: getDifferenceKey(revalidation.what),
     mayBeTransient: revalidation.mayBeTransient,
-    isRepeatRefused: isRepeatRefused(run.plan, input, STEP_TYPES),
+    isRepeatRefused: isRepeatRefused(run.plan, input),
   };
 }
 

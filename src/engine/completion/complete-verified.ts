@@ -10,7 +10,6 @@ import { listManualOverrides } from '../../domain/run/manual-override.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { withoutSkippedStages } from '../../domain/run/skipped-stages.ts';
 import { reportInstanceChanges } from '../../domain/verification/instance-changes.ts';
-import { STEP_TYPES } from '../../lxd/steps.ts';
 import { formatFindingName } from '../../advice/finding-advice.ts';
 import { formatMeasuredDowntime } from '../../messages/runs/downtime.ts';
 import { formatMitigationReason } from '../../messages/runs/verification.ts';
@@ -51,7 +50,7 @@ export async function completeVerifiedRun(context: RunContext, { run, snapshot }
     ({ code }) => code === 'refreshes-held' || code === 'store-closed' || code === 'settings-left',
   );
   const holdsRefreshes = remainingSettings.some(({ code }) => code === 'refreshes-held');
-  const overrides = listManualOverrides(STEP_TYPES, run);
+  const overrides = listManualOverrides(run);
   const state = overrides.length === 0 ? 'succeeded' : 'accepted';
   const [start, record] = [loadRunStart(deps.store, run), loadInstanceRecord(deps.store, run)];
   const evidence = { start, baseline: start.baseline, record, observation: snapshot.observation };

@@ -11,7 +11,6 @@ import { compareInstances, reportMovedInstances } from '../../domain/run/instanc
 import { listPreparedMembers, listUnrevertedChanges } from '../../domain/run/unreverted-changes.ts';
 import { buildReplanAdvice, buildDecisionPrompt, type Run } from '../../domain/run/run.ts';
 import type { NewTimelineEntry } from '../../domain/timeline/timeline.ts';
-import { STEP_TYPES } from '../../lxd/steps.ts';
 import { readLeaseNotice } from '../lease/run-lease.ts';
 import { stopTimers } from '../lease/upgrade-timers.ts';
 import type { AdmissionDenial, RunOutcome } from '../outcome.ts';
@@ -112,7 +111,7 @@ export function stopDeniedRun(context: RunContext, run: Run, denied: AdmissionDe
  * Whether the run should end as `stale`: it needs a new plan and has made no change that requires an operator decision.
  */
 export function shouldEndAsStale(run: Run, { remedy }: AdmissionDenial): boolean {
-  return remedy === 'new-plan' && !hasSentChange(STEP_TYPES, run);
+  return remedy === 'new-plan' && !hasSentChange(run);
 }
 
 /** Puts a missing approval first, because a card or notification may show only the start of the explanation. */

@@ -11,7 +11,7 @@ import { listRunSteps, type RunStep, type Step, requireStepRecord } from '../../
 import { recordIntent, recordSent, recordOutcome } from './step-record.ts';
 import { reconcileStep } from './reconcile-step.ts';
 import { isStillOpen, pollStep } from './poll-step.ts';
-import { findPollLimitMs } from '../../lxd/steps.ts';
+import { findPollLimitMs } from '../../domain/plan/step-table.ts';
 import { awaitGate, type ClosedGate, showWait, type SkippedGate } from './gate.ts';
 import { compareWithRecord, recordInstances } from './compare-instances.ts';
 import { findOutdatedCheck } from './outdated-check.ts';

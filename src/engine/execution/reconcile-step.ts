@@ -3,8 +3,7 @@
  * step.
  */
 import type { Run, StepRecord } from '../../domain/run/run.ts';
-import { findStepType } from '../../domain/plan/step-type.ts';
-import { STEP_TYPES } from '../../lxd/steps.ts';
+import { getStepTraits } from '../../domain/plan/step-table.ts';
 import { computeExecTimeoutMs, checkPostcondition } from '../send.ts';
 import type { RunContext } from '../run-context.ts';
 import type { PostconditionResult } from '../deps.ts';
@@ -67,12 +66,12 @@ async function checkBeforeTimeout(
   const remaining = (step.effect === 'read' ? 0 : computeExecTimeoutMs(context, step)) - elapsed;
   if (remaining <= 0) return null;
   const until = deps.clock.monotonicMs() + remaining;
-  const stepType = findStepType(STEP_TYPES, step);
-  if (stepType?.joinsPreviousAttempt) return pollPostcondition(context, step, until);
+  const stepType = getStepTraits(step.call.kind);
+  if (stepType.joinsPreviousAttempt) return pollPostcondition(context, step, until);
   // Trust a postcondition check before the step's timeout only on the first attempt. Leftovers from an earlier attempt
   // could be mistaken for the effect of this one.
   const isFirst = attempts === 1;
-  if (isFirst && stepType?.trustsEarlyCheck && !draining.aborted) {
+  if (isFirst && stepType.trustsEarlyCheck && !draining.aborted) {
     const result = await checkOnce(context, step);
     if (result.kind === 'done') return result;
   }

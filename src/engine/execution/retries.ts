@@ -8,11 +8,10 @@
  * A wait that ended early is repeated instead of pausing the run, because LXD may have failed on the old rows just
  * before they were corrected. Waits are read-only, so repeating them is safe.
  */
-import { findStepType } from '../../domain/plan/step-type.ts';
+import { getStepTraits } from '../../domain/plan/step-table.ts';
 import type { PlanStage } from '../../domain/plan/step.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { listRunSteps, type RunStep } from '../../domain/run/steps.ts';
-import { STEP_TYPES } from '../../lxd/steps.ts';
 import { formatPatchRetry } from '../../messages/plan-changes.ts';
 import { reprobeCluster } from '../reprobe.ts';
 import type { RunContext } from '../run-context.ts';
@@ -87,6 +86,6 @@ export async function prepareWaitRetry(
 
 function endedEarly(step: RunStep): boolean {
   const { note } = step.record;
-  const reason = findStepType(STEP_TYPES, step)?.earlyExitReason;
+  const reason = getStepTraits(step.call.kind).earlyExitReason;
   return reason !== undefined && note?.code === 'answer' && note.values['reason'] === reason;
 }

@@ -3,7 +3,6 @@ import type { StepNote } from '../../domain/timeline/run-details.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { getStateObservation } from '../../domain/run/state-observation.ts';
 import type { Step } from '../../domain/run/steps.ts';
-import { STEP_TYPES } from '../../lxd/steps.ts';
 import { hasLease } from '../lease/run-lease.ts';
 import type { RunContext } from '../run-context.ts';
 import type { SendResult } from '../send.ts';
@@ -57,7 +56,7 @@ export async function recordOutcome(
     {
       member: step.member,
       evidence: state === 'done' ? null : output,
-      stateObservation: state === 'done' ? getStateObservation(STEP_TYPES, run, step, at) : null,
+      stateObservation: state === 'done' ? getStateObservation(run, step, at) : null,
     },
   );
   const recorded = await deps.store.recordOutcome({

@@ -8,7 +8,6 @@ import { OPERATION_WAIT_MS } from '../../domain/maintenance/running-operations.t
 import type { Run } from '../../domain/run/run.ts';
 import { withoutSkippedStages } from '../../domain/run/skipped-stages.ts';
 import { createVerifyHistory, updateVerifyHistory, computeVerifyTimeoutMs } from '../../domain/verification/index.ts';
-import { STEP_TYPES } from '../../lxd/steps.ts';
 import type { RunContext } from '../run-context.ts';
 import { extendLease, hasLease, renewLease, VERIFY_LEASE_MS } from '../lease/run-lease.ts';
 import { reprobeCluster, type RunSnapshot } from '../reprobe.ts';
@@ -53,7 +52,6 @@ export async function verifyRun(context: RunContext, run: Run): Promise<RunOutco
     // is online.
     const due = listRemainingSteps(context, current).filter(({ stage }) => stage.after === 'verify');
     const unmet = listUnmetConditions({
-      stepTypes: STEP_TYPES,
       plan,
       ...snapshot,
       history,

@@ -8,7 +8,6 @@ import type { RunEvent } from '../../domain/timeline/event-payloads.ts';
 import { hasSentChange } from '../../domain/run/admission.ts';
 import { getEntryPayloads } from '../../domain/run/legacy-timeline-text.ts';
 import { buildReplanAdvice, type Run } from '../../domain/run/run.ts';
-import { STEP_TYPES } from '../../lxd/steps.ts';
 import { formatStageTitle } from '../../messages/plans/stages.ts';
 import { admit } from '../admission/admit.ts';
 import { checkPermission, checkStart } from '../admission/permission.ts';
@@ -38,7 +37,7 @@ export async function recoverRunningRun(
     return stop({
       kind: 'denied',
       why: [staleStoreWarning],
-      remedy: hasSentChange(STEP_TYPES, run) ? 'new-approval' : 'new-plan',
+      remedy: hasSentChange(run) ? 'new-approval' : 'new-plan',
     });
   }
   // A requested abort needs only cleanup, which works with any code.

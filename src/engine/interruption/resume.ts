@@ -18,7 +18,6 @@ import { acceptsDecision, type Run } from '../../domain/run/run.ts';
 import { listRunSteps, type RunStep } from '../../domain/run/steps.ts';
 import { listUnrevertedChanges } from '../../domain/run/unreverted-changes.ts';
 import type { NewTimelineEntry } from '../../domain/timeline/timeline.ts';
-import { STEP_TYPES } from '../../lxd/steps.ts';
 import { admit } from '../admission/admit.ts';
 import { updateInstanceRecord } from '../execution/stored-instance-record.ts';
 import { releaseMembers } from '../completion/clean-up.ts';
@@ -37,7 +36,7 @@ import { reportUnusedKernels } from '../execution/updated-hosts.ts';
 export async function applyOperatorDecision(context: RunContext, request: ResumeRequest): Promise<Run> {
   const run = context.journal.read();
   if (run.state !== 'paused' || !acceptsDecision(run, request)) return run;
-  if (request.onlyLight === true && requiresApprover(STEP_TYPES, run, request)) return run;
+  if (request.onlyLight === true && requiresApprover(run, request)) return run;
   const open = selectSteps(run, request);
   if (open.length === 0 && request.verdict === 'done') return acceptFinalState(context, run, request);
   const denied = checkApprovedCode(context, run);
@@ -144,7 +143,7 @@ async function acceptFinalState(context: RunContext, run: Run, { by }: ResumeReq
     ...reportRebootCauses(context, run),
     ...reportUnusedKernels(run, observation),
     ...compareInstances(run, observation, await updateInstanceRecord(context.deps.store, run, observation)),
-    ...listManualOverrides(STEP_TYPES, run),
+    ...listManualOverrides(run),
     ...listUnrevertedChanges(run, { isEnding: true }),
     ...leftovers,
   ];

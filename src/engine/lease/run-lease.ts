@@ -12,10 +12,9 @@ import { memberNames, requireRunId, type MemberName, type RunId } from '../../do
 import { listSkippedMembers } from '../../domain/plan/plan.ts';
 import type { PlanStage } from '../../domain/plan/step.ts';
 import { isEnded, type Run } from '../../domain/run/run.ts';
-import { findGateWaitS } from '../../domain/run/step-traits.ts';
+import { findGateWaitS } from '../../domain/run/step-gates.ts';
 import type { RunEvent } from '../../domain/timeline/event-payloads.ts';
-import { findStepType } from '../../domain/plan/step-type.ts';
-import { findPollLimitMs, STEP_TYPES } from '../../lxd/steps.ts';
+import { findPollLimitMs, getStepTraits } from '../../domain/plan/step-table.ts';
 import { META_KEYS } from '../../ports/meta-keys.ts';
 import type { Store } from '../../ports/store.ts';
 import type { RunContext } from '../run-context.ts';
@@ -36,9 +35,7 @@ export function computeStageLeaseMs(context: RunContext, stage: PlanStage): numb
   const { steps } = stage;
   const gateMs = (findGateWaitS(stage) ?? 0) * 1000;
   // Other polled steps renew the lease as they go.
-  const downMs = steps.map((step) =>
-    findStepType(STEP_TYPES, step)?.interruptsHost ? (findPollLimitMs(step) ?? 0) : 0,
-  );
+  const downMs = steps.map((step) => (getStepTraits(step.call.kind).interruptsHost ? (findPollLimitMs(step) ?? 0) : 0));
   const sendMs = ATTEMPTS * Math.max(...steps.map((step) => computeExecTimeoutMs(context, step)));
   return sendMs + gateMs + Math.max(...downMs) + MARGIN_MS;
 }

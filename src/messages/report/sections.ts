@@ -16,7 +16,7 @@ import {
   findOutages,
   getMemberDowntime,
 } from '../../domain/incident/swimlanes.ts';
-import { getStepTraits } from '../../domain/run/step-traits.ts';
+import { getStepTraits } from '../../domain/plan/step-table.ts';
 import { getStepKind, isSkipped } from '../../domain/run/steps.ts';
 import type { ReportSubject } from '../../domain/incident/report-subject.ts';
 import {

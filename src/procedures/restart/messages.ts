@@ -3,7 +3,7 @@ import type { PlannedOperation } from '../../domain/plan/operations/requests.ts'
 import type { RestartDetails, RestartRefusals } from '../../domain/plan/operations/restart.ts';
 import type { Plan } from '../../domain/plan/plan.ts';
 import type { PlanStage } from '../../domain/plan/step.ts';
-import { ANNOUNCED_RESTART_S } from '../../domain/run/step-traits.ts';
+import { ANNOUNCED_RESTART_S } from '../../domain/run/step-gates.ts';
 import { READY_AFTER_START_TIMEOUT_S } from '../shared/stage-drafts.ts';
 import { formatReported, listTruncated, plural, quoteOutput } from '../../text/grammar.ts';
 import { formatStopNote } from '../../text/stop-gate.ts';

@@ -1,5 +1,5 @@
 /** The stages that record a member's instances before a change, and compare them afterward. */
-import { STOP_GATE_WAIT_S } from '../../domain/run/step-traits.ts';
+import { STOP_GATE_WAIT_S } from '../../domain/run/step-gates.ts';
 import type { ReachedMember } from './planner-context.ts';
 import type { StageDraft } from './stage-drafts.ts';
 

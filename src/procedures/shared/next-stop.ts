@@ -10,7 +10,7 @@ import { getClusterView } from '../../domain/diagnosis/shared/cluster-view.ts';
 import { APPLICATION_ERRORS } from '../../domain/diagnosis/shared/dial-errors.ts';
 import { losesWrites, type StopForecast } from '../../domain/maintenance/predict-stop.ts';
 import type { PlanStage } from '../../domain/plan/step.ts';
-import { getStepTraits } from '../../domain/run/step-traits.ts';
+import { getStepTraits } from '../../domain/plan/step-table.ts';
 import { guardUnasked } from './guard-health.ts';
 import { guardReach } from './guard-members.ts';
 import { guardOutage, guardVersionFindings, listStops, type OutageDeclaration } from './plan-stops.ts';

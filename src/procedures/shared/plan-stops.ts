@@ -9,7 +9,7 @@ import { losesWrites, predictStop, type StopForecast } from '../../domain/mainte
 import { toQuorumBlocker } from '../../domain/maintenance/stop-checks/quorum.ts';
 import type { PlanWarningParams } from '../../domain/plan/plan-params.ts';
 import type { PlanStep } from '../../domain/plan/step.ts';
-import { getStepTraits } from '../../domain/run/step-traits.ts';
+import { getStepTraits } from '../../domain/plan/step-table.ts';
 import { inPhase, type PlannerContext } from './planner-context.ts';
 import type { Reason } from './reasons.ts';
 import type { StageDraft } from './stage-drafts.ts';

@@ -6,7 +6,7 @@ import { getDaemonRules } from '../../domain/observation/daemon-rules.ts';
 import { findMaintenanceFacts } from '../../domain/maintenance/stop-checks/gate-input.ts';
 import type { RunningOperation } from '../../domain/observation/maintenance-facts.ts';
 import type { Plan } from '../../domain/plan/plan.ts';
-import { getStepTraits } from '../../domain/run/step-traits.ts';
+import { getStepTraits } from '../../domain/plan/step-table.ts';
 import type { PlannerContext, ReachedMember } from './planner-context.ts';
 import type { StageDraft } from './stage-drafts.ts';
 

@@ -1,6 +1,6 @@
 /** The stages of an upgrade: prepare all members first, then install the new snap batch by batch. */
 import { isOnline } from '../../domain/cluster/liveness.ts';
-import { STOP_GATE_WAIT_S } from '../../domain/run/step-traits.ts';
+import { STOP_GATE_WAIT_S } from '../../domain/run/step-gates.ts';
 import { buildBackupStage, getPlanRunId, type StageDraft } from '../shared/stage-drafts.ts';
 import { buildCompareStage, buildRecordStage } from '../shared/comparison-stages.ts';
 import { withHealingDisabled } from '../shared/healing.ts';

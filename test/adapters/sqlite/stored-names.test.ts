@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { MIGRATIONS } from '../../../src/adapters/sqlite/migrations.ts';
 import { OPERATIONS } from '../../../src/domain/common/operation-names.ts';
-import { GROUP_BY_STEP } from '../../../src/domain/plan/step-groups.ts';
+import { STEP_TABLE } from '../../../src/domain/plan/step-table.ts';
 import { STRATEGIES } from '../../../src/domain/common/strategy-names.ts';
 import { FINDING_KINDS } from '../../../src/domain/finding/finding-kinds.ts';
 import { RUN_STATES, STEP_STATES } from '../../../src/domain/run/run.ts';
@@ -11,7 +11,7 @@ import { MEMBER_STATES } from '../../../src/domain/cluster/member-state.ts';
 // An older version would misread a new name. If this format has been released, append a migration instead of updating
 // the snapshot.
 test('a new stored name needs a database format that no release has', async () => {
-  const STEP_KINDS = Object.keys(GROUP_BY_STEP);
+  const STEP_KINDS = Object.keys(STEP_TABLE);
   const lists = {
     STRATEGIES,
     OPERATIONS,

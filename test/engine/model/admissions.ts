@@ -4,7 +4,7 @@
  * open maintenance window and a new approval.
  */
 import type { Run } from '../../../src/domain/run/run.ts';
-import { STEP_TYPES } from '../../../src/lxd/steps.ts';
+import { STEP_TABLE } from '../../../src/domain/plan/step-table.ts';
 import type { Event } from './events.ts';
 
 interface Approval {
@@ -92,5 +92,5 @@ export function checkAdmissions(events: readonly Event[], rules: Rules): readonl
  */
 function isMutating(step: string): boolean {
   const [kind] = step.split('@');
-  return kind !== 'remove-patch' && STEP_TYPES[kind].effect !== 'read';
+  return kind !== 'remove-patch' && STEP_TABLE[kind].effect !== 'read';
 }

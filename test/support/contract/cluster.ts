@@ -19,7 +19,6 @@ import { planRecovery } from '../../../src/planner/index.ts';
 import { listRefusalCodes } from '../../../src/planner/planner-result.ts';
 import { diagnose } from '../../../src/advice/triage.ts';
 import { logPatterns, releaseTable } from '../../../src/lxd/data/index.ts';
-import { STEP_TYPES } from '../../../src/lxd/steps.ts';
 import type { ChatPort } from '../../../src/ports/chat.ts';
 import { createProber, type Prober } from '../../../src/probe/prober.ts';
 import { SILENT_LOG } from '../system/silent-log.ts';
@@ -116,19 +115,16 @@ async function probeAndPlan(prober: Prober, cluster: ClusterConfig): Promise<Exp
   for (let attempt = 1; ; attempt += 1) {
     const observation = await prober.probe(cluster);
     const diagnosis = diagnose(observation, releaseTable);
-    const planned = planRecovery(
-      {
-        cluster,
-        observation,
-        diagnosis,
-        releases: releaseTable,
-        strategy: null,
-        instances: 'keep',
-        confirmStop: null,
-        run: null,
-      },
-      STEP_TYPES,
-    );
+    const planned = planRecovery({
+      cluster,
+      observation,
+      diagnosis,
+      releases: releaseTable,
+      strategy: null,
+      instances: 'keep',
+      confirmStop: null,
+      run: null,
+    });
     const actual: Expected = {
       findings: diagnosis.findings.map(({ kind, members }) => [kind, ...members]),
       plan:

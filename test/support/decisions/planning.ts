@@ -11,7 +11,6 @@ import type { PlanResult } from '../../../src/domain/remediation/plan-result.ts'
 import { planRecovery, type PlanInput } from '../../../src/planner/index.ts';
 import type { PlannerResult } from '../../../src/planner/planner-result.ts';
 import { diagnose } from '../../../src/advice/triage.ts';
-import { STEP_TYPES } from '../../../src/lxd/steps.ts';
 import { formatPlannerResult } from '../../../src/messages/planner-result.ts';
 import { formatPlan, type PlanText } from '../../../src/messages/plans/index.ts';
 import { formatStageTitle } from '../../../src/messages/plans/stages.ts';
@@ -46,7 +45,7 @@ export type FormattedAnswer = { readonly raw: PlannerResult } & (
 );
 
 export function planAndFormat(observation: ClusterObservation, options: Partial<PlanInput> = {}): FormattedAnswer {
-  const raw = planRecovery(aPlanInput(observation, options), STEP_TYPES);
+  const raw = planRecovery(aPlanInput(observation, options));
   const planned = { ...formatPlannerResult(raw), raw };
   return planned.kind === 'plan'
     ? { ...planned, plan: withPlanText(planned.plan) }

@@ -9,7 +9,6 @@ import { advanceInstanceRecord } from '../../../src/domain/run/advance-instances
 import type { RunInstanceRecord } from '../../../src/domain/run/instance-record.ts';
 import { diagnose } from '../../../src/advice/triage.ts';
 import { verifyFinalState, type UnmetCondition, type VerifyHistory } from '../../../src/domain/verification/index.ts';
-import { STEP_TYPES } from '../../../src/lxd/steps.ts';
 import { formatVerificationFailure } from '../../../src/messages/runs/verification.ts';
 import type { MemberSpec, ObservationSpec } from '../observation/observation-spec.ts';
 import { NOW, buildObservation } from '../observation/observation.ts';
@@ -90,7 +89,6 @@ function findUnmetConditions({
   const plan = options.plan ?? requirePlan(planAndFormat(downgradedAll()));
   const history = options.history ?? buildHealthyHistory({ start: buildStartOf(plan) });
   const input = {
-    stepTypes: STEP_TYPES,
     plan,
     observation: end,
     diagnosis: { ...diagnose(end, RELEASES), ...diagnosed },

@@ -18,7 +18,6 @@ import type { RunnerDeps } from '../../../src/engine/deps.ts';
 import { createFailpoints, type Failpoint, type Failpoints } from '../../../src/engine/failpoints.ts';
 import { createRunner, type Runner } from '../../../src/engine/runner.ts';
 import { compilePlan } from '../../../src/lxd/compile.ts';
-import { STEP_TYPES } from '../../../src/lxd/steps.ts';
 import type { Store } from '../../../src/ports/store.ts';
 import { aCluster } from '../observation/cluster.ts';
 import { createFakeTime, type FakeTime } from '../system/fake-clock.ts';
@@ -194,9 +193,7 @@ async function draftApproved(
     maintenance: buildMaintenance(),
     run: id,
   } as const;
-  const planned = requirePlan(
-    operation === undefined ? planRecovery(input, STEP_TYPES) : planOperation(input, operation, STEP_TYPES),
-  );
+  const planned = requirePlan(operation === undefined ? planRecovery(input) : planOperation(input, operation));
   const plan = altered === undefined ? planned : altered(planned);
   const compiled = compilePlan(plan).map((step) => ({ ...step, text: stored(step.text) }));
   const now = time.clock.nowMs();

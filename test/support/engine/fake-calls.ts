@@ -5,7 +5,7 @@
 import type { PatchParams, StepParams } from '../../../src/domain/plan/step-kinds.ts';
 import type { ExecPayload, MemberCall } from '../../../src/domain/plan/member-call.ts';
 import { getCodeHash } from '../../../src/lxd/program.ts';
-import { STEP_TYPES } from '../../../src/lxd/steps.ts';
+import { STEP_TABLE } from '../../../src/domain/plan/step-table.ts';
 
 export interface FakeCall {
   readonly mode: 'run' | 'check' | 'cleanup';
@@ -20,7 +20,7 @@ export function requireFakeCall(payload: ExecPayload): FakeCall {
   if (!('call' in payload)) throw new Error(`the fake cluster cannot run a script: ${payload.text.slice(0, 80)}`);
   const { command, args } = payload.call;
   const { mode = 'run', code, lock, approver } = args;
-  const stepType = STEP_TYPES[command];
+  const stepType = STEP_TABLE[command];
   if (stepType === undefined) throw new Error(`${command} is not a step`);
   if (code !== (mode === 'run' ? getCodeHash() : undefined)) throw new Error(`${command} (${mode}) has code=${code}`);
   if (mode !== 'check' && (lock === undefined || approver === undefined)) {

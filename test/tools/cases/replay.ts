@@ -17,7 +17,6 @@ import { logPatterns, releaseTable } from '../../../src/lxd/data/index.ts';
 import { parseFrame } from '../../../src/lxd/parse/frame.ts';
 import { parseLogs } from '../../../src/lxd/parse/log-history.ts';
 import { parseMember } from '../../../src/lxd/parse/member.ts';
-import { STEP_TYPES } from '../../../src/lxd/steps.ts';
 import { formatEvidence } from '../../../src/messages/evidence.ts';
 import { formatFindingCause, formatFindingTitle } from '../../../src/advice/finding-advice.ts';
 import { formatPlannerResult } from '../../../src/messages/planner-result.ts';
@@ -96,8 +95,8 @@ function planDefaultRecovery(observation, diagnosis) {
     run: RUN,
   };
   const request = findFirstStepOperation(diagnosis.remediation);
-  const operation = request === null ? null : planOperation(input, request, STEP_TYPES);
-  return operation?.kind === 'plan' ? operation : planRecovery(input, STEP_TYPES);
+  const operation = request === null ? null : planOperation(input, request);
+  return operation?.kind === 'plan' ? operation : planRecovery(input);
 }
 
 function replayObservation(observation) {

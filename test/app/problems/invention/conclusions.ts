@@ -13,7 +13,6 @@ import {
   updateVerifyHistory,
 } from '../../../../src/domain/verification/index.ts';
 import { reportInstanceChanges } from '../../../../src/domain/verification/instance-changes.ts';
-import { STEP_TYPES } from '../../../../src/lxd/steps.ts';
 import { buildPlan } from '../../../../src/planner/build-plan.ts';
 import { findBlockers, listUnmetConditions } from '../../../../src/procedures/index.ts';
 import { buildPlannerContext } from '../../../../src/procedures/shared/planner-context.ts';
@@ -81,7 +80,7 @@ export function conclude(scene: Scene): Conclusions {
       stale === undefined || declaresDead(request.name)
         ? findBlockers(context, request)
         : [{ code: 'inventory-mismatch', says: { of: 'finding', finding: stale } }];
-    const plan = reasons.length === 0 ? buildPlan(context, request, STEP_TYPES) : null;
+    const plan = reasons.length === 0 ? buildPlan(context, request) : null;
     return [[request.name, ...request.members].join(' '), { reasons, plan }] as const;
   });
   const stops = observation.members.map(({ member }) =>
@@ -96,7 +95,6 @@ export function verifyRun(plan: Plan, start: Conclusions, { scene: { observation
   const history = updateVerifyHistory(before, observation, diagnosis, plan.baseline.targets);
   const record = recordProbes(history.start, observation);
   const input = {
-    stepTypes: STEP_TYPES,
     plan,
     observation,
     diagnosis,

@@ -18,7 +18,6 @@ import { buildObservation, NOW, threeMemberSpecs } from '../../../support/observ
 import { RELEASES } from '../../../support/observation/releases.ts';
 import { planOperation } from '../../../../src/planner/plan-operation.ts';
 import { aPlanInput } from '../../../support/decisions/planning.ts';
-import { STEP_TYPES } from '../../../../src/lxd/steps.ts';
 import { lxdLog } from '../../../support/observation/member-logs.ts';
 import { NO_LEFTOVERS } from '../../../support/observation/member-facts.ts';
 
@@ -151,7 +150,7 @@ describe('a second cluster', () => {
 describe('after a quorum recovery', () => {
   const listRefusals = (observation: ClusterObservation) =>
     ['restart', 'resync'].map(
-      (name) => planOperation(aPlanInput(observation), { name, members: ['m1'], options: {} }, STEP_TYPES).kind,
+      (name) => planOperation(aPlanInput(observation), { name, members: ['m1'], options: {} }).kind,
     );
   const withSource = (m1: object, declaration: object): ClusterObservation =>
     withDeclared(
