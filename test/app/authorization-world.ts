@@ -133,7 +133,7 @@ function createFixture(observation: ClusterObservation = OBSERVATION): Fixture {
         runs: {
           begin: (run) => void started.push(run),
           release: () => undefined,
-          settled: (run) => store.findRun(run),
+          settled: async (run) => store.findRun(run),
           async resume(request) {
             resumed.push(request);
             return store.findRun(request.run)!;

@@ -182,7 +182,7 @@ function fakeRuns(world: () => World): RunControl {
     release: (run) => {
       world().released.push(run);
     },
-    settled: (run) => world().store.findRun(run),
+    settled: async (run) => world().store.findRun(run),
     async resume({ run }) {
       const found = world().store.findRun(run);
       if (found === null) throw new Error('no such run');

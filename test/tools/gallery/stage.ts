@@ -148,7 +148,7 @@ export function createStage(options: StageOptions): Stage {
     runs: {
       begin: (run) => void approved.push(run),
       release: () => undefined,
-      settled: (run) => store.findRun(run),
+      settled: async (run) => store.findRun(run),
       resume: (request) => runner.resume(request),
     },
     outbox: { kick: () => undefined },
