@@ -11,8 +11,17 @@ import { buildObservation, threeMemberSpecs } from '../support/observation/obser
 async function check(observation: ClusterObservation, cluster = aCluster()) {
   const prober = { probe: () => Promise.resolve(observation) };
   const deps = { localChecks: () => Promise.resolve([]), prober, releases: RELEASES };
-  return doctorData(await runDoctorChecks(deps, [cluster])).checks;
+  return doctorData(await runDoctorChecks(deps, [cluster], () => undefined)).checks;
 }
+
+test('names what is still being checked', async () => {
+  const lines: string[] = [];
+  const observation = buildObservation({ members: threeMemberSpecs({}) });
+  const prober = { probe: () => new Promise((resolve) => setImmediate(resolve, observation)) };
+  const deps = { localChecks: () => Promise.resolve([]), prober, releases: RELEASES };
+  await runDoctorChecks(deps, [aCluster()], (line) => lines.push(line));
+  expect(lines).toEqual(["Checking Lockstep's host and prod", 'Checking prod']);
+});
 
 async function listProblems(observation: ClusterObservation, cluster = aCluster()) {
   return (await check(observation, cluster)).filter(({ state }) => state !== 'ok');

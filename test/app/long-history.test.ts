@@ -106,13 +106,23 @@ test('a command about the present or a period reads as many records from a longe
 });
 
 describe('an export that is longer than a chat allows', () => {
+  test('says how much it has read', async () => {
+    const world = createCountingWorld([]);
+    await world.store.appendTimeline(Array(5_200).fill(anEntry('A note.', { happenedAt: NOW })), NOW);
+    const lines = await world.type('alice', 'timeline prod --format csv');
+    expect(lines[0]?.message.summary).toBe('Reading the timeline: 5000 of 5200 entries');
+  });
+
   test('is written in batches, with the content of one that is rendered from the whole entries', async () => {
     const reads: number[] = [];
     const world = createCountingWorld(reads);
     const sample = sampleSubject(110);
     for (const run of sample.runs) await world.store.draftRun(aDraft(run, { entries: [], cards: [], actions: [] }));
     const recorded = sample.entries.map(({ entry }) => ({ ...entry, cluster: PROD }));
-    await world.store.appendTimeline([...recorded, anEntry('The rack in the Büro.', { happenedAt: NOW })], NOW);
+    await world.store.appendTimeline(
+      [...recorded, anEntry('The rack  in the\nBüro. '.repeat(50), { happenedAt: NOW, actor: 'alice' })],
+      NOW,
+    );
     const entries = world.store.listTimeline({ cluster: PROD });
     expect(entries.length).toBeGreaterThan(MAX_FILE_ENTRIES);
     const subject = loadReportSubject(world.deps, {

@@ -23,6 +23,7 @@ import { checkAccess } from './doctor-access.ts';
 import { findClusterPackaging, getPackaging } from '../../domain/observation/packaging.ts';
 import { formatUntested } from '../../text/packaging.ts';
 import { findForeignLock } from '../../domain/cluster/host-state.ts';
+import { DOCTOR_CARD } from '../../messages/cards/answers.ts';
 import { formatUnchecked } from '../../messages/cards/status.ts';
 
 /** `doctor` warns if a member's clock is off by this much, because log timestamps become hard to compare. */
@@ -32,11 +33,18 @@ const CLOCK_FAIL_MS = 60_000;
 export async function runDoctorChecks(
   deps: Pick<AppDeps, 'localChecks' | 'prober' | 'releases'>,
   clusters: readonly ClusterConfig[],
+  showProgress: (line: string) => void,
 ): Promise<readonly DoctorCheck[]> {
+  const pending = new Set([DOCTOR_CARD.ownHost(), ...clusters.map(({ name }) => name)]);
+  const show = (): void => showProgress(DOCTOR_CARD.checking([...pending]));
+  const finish = (name: string): void => {
+    if (pending.delete(name) && pending.size > 0) show();
+  };
+  show();
   const checks = await Promise.all([
-    deps.localChecks(),
+    deps.localChecks().finally(() => finish(DOCTOR_CARD.ownHost())),
     ...clusters.map(async (cluster) => {
-      const observation = await deps.prober.probe(cluster);
+      const observation = await deps.prober.probe(cluster).finally(() => finish(cluster.name));
       const diagnosis = runDiagnosisRules(observation, deps.releases);
       return [
         ...observation.members.flatMap((member) => checkMember(cluster, member)),

@@ -12,30 +12,28 @@ import { type Details, NO_DETAILS, type Rendering } from '../../report/rendering
 import { type ExportDeps, type ExportScope, loadReportSubject } from '../incident/timeline-export.ts';
 
 const PAGE_SIZE = 200;
+const PAGES_PER_UPDATE = 25;
 
-export function loadOutline(
+/** `onProgress` gets the number of entries that have been read. */
+export async function loadOutline(
   deps: ExportDeps,
-  scope: Omit<ExportScope, 'entries'>,
-  query: TimelineQuery,
-): ReportSubject {
+  { query, ...scope }: Omit<ExportScope, 'entries'> & { readonly query: TimelineQuery },
+  onProgress: (read: number) => Promise<unknown>,
+): Promise<ReportSubject> {
   const { store } = deps;
   const findRun: Store['findRun'] = (id) => {
     const run = store.findRun(id);
     return run && toRunOutline(run);
   };
-  const entries = listEntryOutlines(store, query);
-  return loadReportSubject({ ...deps, store: { ...store, findRun } }, { ...scope, entries });
-}
-
-function listEntryOutlines(store: Store, query: TimelineQuery): readonly TimelineEntry[] {
   const toOutline = createEntryOutliner();
   const pages: (readonly TimelineEntry[])[] = [];
   let page = store.listTimeline({ ...query, limit: PAGE_SIZE });
   while (page[0] !== undefined) {
     pages.push(page.map(toOutline));
+    if (pages.length % PAGES_PER_UPDATE === 0) await onProgress(pages.length * PAGE_SIZE);
     page = store.listTimeline({ ...query, until: page[0].sequence - 1, limit: PAGE_SIZE });
   }
-  return pages.toReversed().flat();
+  return loadReportSubject({ ...deps, store: { ...store, findRun } }, { ...scope, entries: pages.toReversed().flat() });
 }
 
 export function streamExportFile(

@@ -3,11 +3,12 @@
  * card or as a file.
  */
 import type { Message } from '../../chat/message.ts';
+import { progressMessage } from '../../chat/views/answers.ts';
 import { fileMessage, timelineData, timelineMessage } from '../../chat/views/timeline.ts';
 import type { RunId } from '../../domain/common/ids.ts';
 import { unprefixedCommand } from '../../domain/common/rich-text.ts';
 import type { ReportSubject } from '../../domain/incident/report-subject.ts';
-import { formatTimelineSubject } from '../../messages/cards/timeline.ts';
+import { formatTimelineSubject, TIMELINE_CARD } from '../../messages/cards/timeline.ts';
 import { didYouMean, formatAmbiguousMember, quoteInput } from '../../messages/answers/parse-errors.ts';
 import { buildNoteCommand, formatFilteredTimeline, formatMaybeArchivedHint } from '../../messages/answers/timelines.ts';
 import type { FileAttachment, RenderedMessage } from '../../ports/chat.ts';
@@ -215,9 +216,13 @@ async function postFile(ctx: CommandContext, target: TimelineTarget, format: Rep
   const all = store.countTimeline(target.query);
   // A standalone console has no other users to block, so it exports all entries.
   const isLong = all > MAX_FILE_ENTRIES && isStandaloneConsole(chats);
+  const showRead = (read: number): Promise<unknown> =>
+    ctx.post({ message: progressMessage(TIMELINE_CARD.reading(read, all)), data: null, interim: true });
   // Only JSON can be checked against the hashes, and a console's user can read the database anyway.
   const query = { ...target.query, verbatim: format === 'json' && ctx.address.platform === 'console' };
-  const subject = await (isLong ? loadOutline(ctx.deps, target, query) : loadNewest(ctx, { ...target, query }));
+  const subject = await (isLong
+    ? loadOutline(ctx.deps, { ...target, query }, showRead)
+    : loadNewest(ctx, { ...target, query }));
   const data = timelineData(store.listTimeline({ ...target.query, limit: MAX_DATA_ENTRIES }));
   const describe = (file: string, bytes: number | null): Message =>
     fileMessage({

@@ -97,3 +97,8 @@ export function redactionMessage(redacted: string): Message {
   const notice = ANSWER_CARD.redacted();
   return message(notice, 'warning', [text(notice), code(redacted)]);
 }
+
+/** A console shows a message without blocks in place of the previous one. */
+export function progressMessage(line: string): Message {
+  return message(line, 'neutral', []);
+}

@@ -24,6 +24,7 @@ import { checkAlertsFromShell, listMissingSecrets } from '../shared/alert-checks
 import { expandBundledPaths } from '../shared/installation.ts';
 import { runLocalChecksWithoutLock, toConfigChecks } from '../shared/local-checks.ts';
 import { parseOptions, type PathOptions } from '../shared/options.ts';
+import { createProgressLine } from '../shared/progress-line.ts';
 import { createQueryDeps, openStoreIfPresent } from '../query/query-deps.ts';
 import { repeatWithServiceCertificates } from '../shared/service-certificates.ts';
 import { loadConfigured, openConfigured, selectCluster, type Setup } from '../shared/setup.ts';
@@ -92,9 +93,11 @@ async function collectChecks(
       now: query.deps.clock.nowMs(),
     }),
   ];
+  const progress = createProgressLine();
   try {
-    return await runDoctorChecks({ ...query.deps, localChecks }, clusters);
+    return await runDoctorChecks({ ...query.deps, localChecks }, clusters, progress.show);
   } finally {
+    progress.clear();
     await query.close();
   }
 }

@@ -11,7 +11,6 @@ import { toVisibleLine } from '../../chat/visible.ts';
 import { loadConfig, type Config } from '../../config/load.ts';
 import { selectLocations } from '../../config/locations.ts';
 import { formatConfigProblems, type ConfigProblem } from '../../config/problem.ts';
-import { readTerminal } from '../../config/terminal.ts';
 import type { Problem } from '../../domain/common/problem.ts';
 import { err, ok, type Result } from '../../domain/common/result.ts';
 import type { LogsData } from '../../json/data.ts';
@@ -23,6 +22,7 @@ import { raceWithAbort } from '../../ports/abortable.ts';
 import type { RenderedMessage } from '../../ports/chat.ts';
 import { StoreError, type Store } from '../../ports/store.ts';
 import { keepCompiledCode } from '../shared/compiled-code.ts';
+import { createProgressLine, withProgress } from '../shared/progress-line.ts';
 import { expandBundledPaths, readVersion } from '../shared/installation.ts';
 import { parseOptions, type OptionTypes, type PathOptions } from '../shared/options.ts';
 import {
@@ -281,7 +281,10 @@ async function answer(
     const report = buildReport(name, forShell, paths);
     // It reads from the store, which is closed before the report is printed.
     const streamed = forShell[0]?.cards[0]?.streamedFile;
-    return ok(streamed === undefined ? report : { ...report, file: { isWritten: await writeStdout(streamed.text) } });
+    if (streamed === undefined) return ok(report);
+    // On a terminal, the export itself shows its progress.
+    if (process.stdout.isTTY) progress.clear();
+    return ok({ ...report, file: { isWritten: await writeStdout(withProgress(streamed, progress.show)) } });
   } finally {
     progress.clear();
     await opened.close();
@@ -297,26 +300,6 @@ function withShellError(card: RenderedMessage, paths: HintPaths): RenderedMessag
 
 async function withImageRenderer(deps: AppDeps): Promise<AppDeps> {
   return { ...deps, imageRenderer: (await import('../../adapters/image/resvg.ts')).createImageRenderer() };
-}
-
-const ERASE_LINE = '\r\u001b[K';
-
-/** Shows the progress of a slow probe on one line of standard error, if that is a terminal. */
-function createProgressLine(): { readonly show: (line: string) => void; readonly clear: () => void } {
-  const { stderr } = process;
-  let isEnabled = readTerminal(stderr).hasCursor;
-  let isShown = false;
-  return {
-    show(line) {
-      if (!isEnabled) return;
-      isShown = true;
-      stderr.write(ERASE_LINE + toVisibleLine(line).slice(0, (stderr.columns || 80) - 1));
-    },
-    clear() {
-      if (isShown) stderr.write(ERASE_LINE);
-      isEnabled = false;
-    },
-  };
 }
 
 function toConfigError(problems: readonly ConfigProblem[], config: string | undefined): ReportError {

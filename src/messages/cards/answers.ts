@@ -70,6 +70,8 @@ export const HELP_CARD = {
 } as const;
 
 export const DOCTOR_CARD = {
+  ownHost: () => "Lockstep's host",
+  checking: (pending: readonly string[]) => `Checking ${listTruncated(pending)}`,
   /** The displayed name of a check. The ID `marker` is kept in JSON output. */
   name: (id: string) => (id === 'marker' ? 'lock' : id),
   title: (total: number, failed: number, warned: number) =>

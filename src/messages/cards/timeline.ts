@@ -26,6 +26,7 @@ export const TIMELINE_CARD = {
   newest: (entries: number, all: number) =>
     `The file has the newest ${entries} of ${all} entries. To export all of them, run "lockstep timeline" with the same options in a shell on Lockstep's host.`,
   recordedLater: (duration: string) => `recorded ${duration} later`,
+  reading: (read: number, all: number) => `Reading the timeline: ${read} of ${all} entries`,
   corrects: (sequence: number) => `corrects entry ${sequence}`,
   correctedBy: (entries: string) => `corrected by ${entries}`,
 } as const;
