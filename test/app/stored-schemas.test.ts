@@ -42,8 +42,8 @@ test('a start state without the newer fields still opens', async () => {
 
 test.each([START.slice(0, -1), START.replace('387', '"387"'), START.replace('"instances"', '"x"')])(
   'a corrupt start state throws instead of being used for verification (%#)',
-  async (text) => {
-    await expect(loadRunStart(storeWith(text), { id: 'r1' })).rejects.toThrow('start state of run r1 is corrupt');
+  (text) => {
+    expect(() => loadRunStart(storeWith(text), { id: 'r1' })).toThrow('start state of run r1 is corrupt');
   },
 );
 

@@ -94,7 +94,9 @@ test('a service without a chat platform is ready once its database is open', asy
 test('an unreadable database makes the service not ready, and the cause appears only in the log', async () => {
   const monitoring = startServer();
   const read = await createClient(monitoring);
-  const fails = () => Promise.reject(new Error('disk I/O error'));
+  const fails = () => {
+    throw new Error('disk I/O error');
+  };
   monitoring.attach({ store: { getMeta: fails, dueCards: fails, countRuns: () => [] }, clusters: [], chats: [] });
   for (const path of ['/readyz', '/metrics']) {
     const response = await read(path);
