@@ -1,9 +1,8 @@
 /** Compiles plan steps into calls of the member program (`member/steps`). */
-import type { StepParams } from '../domain/plan/step-kinds.ts';
 import type { MemberCall } from '../domain/plan/member-call.ts';
 import type { Plan } from '../domain/plan/plan.ts';
 import type { CompiledStep, PlanStep } from '../domain/plan/step.ts';
-import { buildCall, type CallArguments, extendCall, formatCall } from './call.ts';
+import { buildCall, extendCall, formatCall } from './call.ts';
 import { getCodeHash } from './program.ts';
 import { buildStepArguments } from './steps.ts';
 

@@ -364,6 +364,6 @@ export interface Store extends StoreReader, SingleWrites {
    * Commits all writes of `work` or none. Meanwhile, the store's reads show them. `work` must be synchronous, and may run
    * again if another process has locked the database, so it must send nothing. One that writes nothing takes no lock.
    */
-  transaction<T>(work: (tx: Transaction) => T): Promise<T>;
+  readonly transaction: <T>(work: (tx: Transaction) => T) => Promise<T>;
   close(): Promise<void>;
 }

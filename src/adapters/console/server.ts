@@ -178,7 +178,7 @@ export function createConsoleServer(options: ConsoleServerOptions): ConsoleServe
       }
       if (frame.kind === 'settle') {
         if (frame.what === 'cards') await host.outboxIdle();
-        const find = (run: RunId) => (frame.what === 'runs' ? host.settled(run) : host.findRun(run));
+        const find = async (run: RunId) => (frame.what === 'runs' ? host.settled(run) : host.findRun(run));
         const runs = frame.what === 'cards' ? [] : await Promise.all([...client.runs].map(find));
         const states = runs.flatMap((run) => (run === null ? [] : [run.state]));
         sendFrame(client.socket, { kind: 'settled', ask: frame.ask, states });

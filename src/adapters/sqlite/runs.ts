@@ -23,9 +23,9 @@ import { addEntryText } from '../../messages/entries.ts';
 import { bumpIncidentCards, bumpRunCards, insertCard } from './cards.ts';
 import type { Connection } from './connection.ts';
 import { buildFilter, LIST } from './filter.ts';
-import { storeIncidentChange, openOrJoinIncident, threadUnderIncident } from './incidents.ts';
+import { openOrJoinIncident, threadUnderIncident } from './incidents.ts';
 import { writeMeta } from './meta.ts';
-import { findRunRow, insertRun, toNullableJson, requireRunRow, selectRuns } from './run-rows.ts';
+import { insertRun, toNullableJson, requireRunRow, selectRuns } from './run-rows.ts';
 import { insertEntries } from './timeline.ts';
 
 /** SQL condition for an active run. It must match the condition of the partial index `run_active`. */

@@ -150,7 +150,7 @@ function insertEntry(connection: Connection, entry: TimelineEntry): void {
   );
 }
 
-export function findEntry(connection: Connection, sequence: number): TimelineEntry | null {
+function findEntry(connection: Connection, sequence: number): TimelineEntry | null {
   const row = connection.select<TimelineRow>('SELECT * FROM timeline WHERE sequence = ?').get(sequence);
   return row === undefined ? null : toEntry(row);
 }

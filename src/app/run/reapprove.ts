@@ -3,7 +3,7 @@
  * approval, it is executed once the run has enough approvals.
  */
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
-import { formatPerson, toPrincipal } from '../../domain/common/person.ts';
+import { toPrincipal } from '../../domain/common/person.ts';
 import { getCanonicalPrincipal } from '../../domain/policy/identity.ts';
 import { listPauseReasons } from '../../domain/run/admission.ts';
 import { buildDecisionPrompt, type ApprovalRecord, type Run } from '../../domain/run/run.ts';

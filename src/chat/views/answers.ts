@@ -28,7 +28,7 @@ export function refusalMessage(
 ): Message {
   const texts = refusal.reasons.map((reason) => reason.text);
   // The user must choose one of these runs, or repair each of these members, so show all of them.
-  const needsAll = refusal.reasons.every(({ code }) => code === 'ambiguous-run' || code === 'not-staged');
+  const needsAll = refusal.reasons.every((reason) => reason.code === 'ambiguous-run' || reason.code === 'not-staged');
   const shown = needsAll ? texts : takeFitting(texts, MAX_CARD_LINES.refusal - 3);
   const more = texts.length - shown.length;
   const authorized = AUTHORIZATION_CODES.has(refusal.reasons[0]?.code ?? '')

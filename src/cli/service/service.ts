@@ -118,9 +118,10 @@ export async function startService(options: ServiceOptions): Promise<Result<Serv
         options.localChecks(store),
         checkChats(chats, timers),
         testWebhook(config, lockstep.deps),
-        config.heartbeatUrl == null ? [] : checkHeartbeat(store, { isConfigured: true, now: clock.nowMs() }),
       ]);
-      return checks.flat();
+      const heartbeat =
+        config.heartbeatUrl == null ? [] : checkHeartbeat(store, { isConfigured: true, now: clock.nowMs() });
+      return [...checks.flat(), ...heartbeat];
     },
   });
   if (!opened.ok) {

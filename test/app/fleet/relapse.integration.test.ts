@@ -77,7 +77,7 @@ test('a host that a run reboots is not critical for status or the metrics', asyn
   const probing = prober.probe(clusters[0]);
   await team.wait(30);
   const observation = await probing;
-  const run = await team.store.findActiveRun('prod');
+  const run = team.store.findActiveRun('prod');
   const assess = (active) =>
     assessReportedHealth(observation, diagnose(observation, releases), { run: active, incident: null });
   expect([run.state, assess(run), assess(null)]).toEqual(['running', 'warning', 'critical']);

@@ -7,7 +7,6 @@ import { requireIncidentId } from '../../../src/domain/common/ids.ts';
 import { verifyChain } from '../../../src/domain/timeline/timeline-chain.ts';
 import type { OpenIncidentRequest, Store } from '../../../src/ports/store.ts';
 import { aCard, ADDRESS, aDraft, anEntry, aRun, M1, M2, OTHER, PROD, RUN_A, T0 } from './store-fixtures.ts';
-import { textExplanation } from '../engine/explanation.ts';
 
 const GRACE_MS = 1_800_000;
 const INCIDENT_A = requireIncidentId('iaaaaaa');

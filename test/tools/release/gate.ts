@@ -124,12 +124,12 @@ const STORIES = {
     'a restart does not',
     'an upgrade does not',
   ],
-  'test/app/fleet/kills.integration.test.ts': ['a second one crashes', 'a run is approved'],
   'test/app/fleet/host-rollout.integration.test.ts': [
     'has not come back',
     'the installation has failed on staging',
     'does not release a host update',
   ],
+  'test/app/fleet/kills.integration.test.ts': ['a second one crashes', 'a run is approved'],
   'test/app/fleet/mutes.integration.test.ts': NONE,
   'test/app/fleet/night.integration.test.ts': ['a second loss of quorum is repeated', 'an unrelated plan holds no'],
   'test/app/fleet/partition-plans.integration.test.ts': ['if m3 is cut off'],
