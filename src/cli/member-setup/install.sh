@@ -66,7 +66,7 @@ create_account() {
 # close_connections ACCOUNT: ends only sshd's own processes, so that a running step continues. A container's processes
 # can have the same user ID.
 close_connections() {
-  grep -lsE "^Uid:[[:space:]]+$(id -u "$1")[[:space:]]" /proc/[0-9]*/status | while read -r status_file; do
+  (set +f && grep -lsE "^Uid:[[:space:]]+$(id -u "$1")[[:space:]]" /proc/[0-9]*/status) | while read -r status_file; do
     process=${status_file%/status}
     [ "$(readlink "$process/ns/pid")" = "$(readlink /proc/self/ns/pid)" ] || continue
     if grep -aqsE "^sshd(-session)?: $1" "$process/cmdline"; then kill "${process#/proc/}" 2>/dev/null; fi
