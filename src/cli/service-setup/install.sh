@@ -100,11 +100,6 @@ install_configuration() {
 
 # ---- Tokens and other variables
 
-# The .env of any other directory may belong to another program.
-has_own_variables() {
-  [ -n "$OWN_CONFIG" ] || [ -e "${OWN_ENV%/*}/clusters.yaml.moved-to-service" ]
-}
-
 # read_own_value NAME: sets $value and $line_number from OWN_ENV.
 read_own_value() {
   assignment=$("$NODE" --input-type=module -e 'const [, reader, file, name] = process.argv;
@@ -220,7 +215,7 @@ remove_key() {
 
 # A configuration with a cluster that the service never had is not its original, and may belong to a second installation.
 remove_originals() {
-  has_own_variables && ! is_used_by_service "$OWN_CONFIG" || return 0
+  [ -n "$OWN_ENV" ] && ! is_used_by_service "$OWN_CONFIG" || return 0
   for name in $KEY_NAMES; do
     [ -e "$CONFIG_DIR/$name" ] || return 0
   done
@@ -249,13 +244,14 @@ start_service() {
 
 main() {
   check_host
-  [ -e "$OWN_CONFIG" ] || OWN_CONFIG=
+  # An earlier run of this same script has removed the originals.
+  [ -z "$OWN_CONFIG" ] || [ -e "$OWN_CONFIG" ] || OWN_CONFIG='' OWN_ENV=''
   [ -n "$OWN_CONFIG" ] || [ -e "$CONFIG_FILE" ] ||
     fail 'there is no clusters.yaml to install' 'Run this in the directory in which you ran "lockstep init".'
   check_own_bot
   install_account
   install_unit
-  ! has_own_variables || install_variables
+  [ -z "$OWN_ENV" ] || install_variables
   move_history
   [ -z "$OWN_CONFIG" ] || install_configuration
   must systemctl daemon-reload

@@ -60,7 +60,8 @@ function buildScript({ clusters, clustersPath, dataDir }: Config, start: 'yes' |
   if (text === undefined) return err(CONFIG_ERRORS.notEditable(clustersPath ?? ''));
   const envFile = resolve('.env');
   // Without a clusters.yaml beside it, a .env may be that of any other program.
-  const origins = clustersPath === null ? ok([]) : listVariableOrigins(envFile);
+  const isOwnEnv = clustersPath !== null || existsSync('clusters.yaml.moved-to-service');
+  const origins = isOwnEnv ? listVariableOrigins(envFile) : ok([]);
   if (!origins.ok) return origins;
   const exported = origins.value.find(isExportedSecret);
   if (exported !== undefined) return err(SERVICE_SETUP_ERRORS.exportedSecret(exported.name));
