@@ -53,8 +53,8 @@ export const POLICIES = {
   required: { ...LINKED, approvals: { required: 2 } },
   allowRequester: { ...LINKED, approvals: { allowRequester: true } },
   noConsole: { ...LINKED, approvals: { console: false, breakGlass: ['console:carl'] } },
-  /** The default roles that apply when the configuration omits `roles`. */
-  rolesOmitted: { roles: { viewers: ['*'], operators: [], approvers: [] } },
+  /** The default roles that apply when the configuration omits `roles`, for people in the cluster's channel. */
+  rolesOmitted: { roles: { viewers: ['*'], operators: [], approvers: [] }, channels: { slack: 'C1', discord: 'C1' } },
   windowClosed: { ...LINKED, changeWindow: CLOSED_WINDOW },
   breakGlass: { ...LINKED, approvals: { breakGlass: ['slack:UGLASS', 'slack:UREQ'] } },
   breakGlassAtNight: { ...LINKED, changeWindow: CLOSED_WINDOW, approvals: { breakGlass: ['slack:UGLASS'] } },

@@ -19,6 +19,7 @@ export interface ClusterOptions {
   readonly roles?: Partial<Roles>;
   readonly approvals?: Partial<ApprovalPolicy>;
   readonly changeWindow?: ClusterConfig['changeWindow'];
+  readonly channels?: ClusterConfig['channels'];
   readonly people?: readonly (readonly string[])[];
 }
 
@@ -37,7 +38,7 @@ export function aCluster(options: ClusterOptions = {}): ClusterConfig {
       jump: null,
       timeoutMs: 10_000,
     },
-    channels: { slack: null, discord: null },
+    channels: options.channels ?? { slack: null, discord: null },
     roles: { viewers: ['*'], operators: ['console:alice'], approvers: ['console:bob'], ...options.roles },
     approvals: {
       required: 1,
