@@ -5,6 +5,7 @@ import { renderMessage } from '../../src/adapters/slack/render.ts';
 import type { JsonOutput } from '../../src/json/data.ts';
 import type { ClusterObservation } from '../../src/domain/observation/observation.ts';
 import { DATA_SCHEMA } from '../../src/json/data.ts';
+import { isByLockstep } from '../../src/domain/timeline/timeline.ts';
 import { createStage, type SentMessage } from '../tools/gallery/stage.ts';
 import {
   anInstance,
@@ -232,7 +233,10 @@ describe('logs', () => {
 
 describe('a new incident', () => {
   const listExcerpts = async ({ store }: ReturnType<typeof setUp>['stage']) =>
-    store.listTimeline({ kind: 'note' }).map(({ member, evidence }) => ({ member, evidence }));
+    store
+      .listTimeline({ kind: 'note' })
+      .filter(isByLockstep)
+      .map(({ member, evidence }) => ({ member, evidence }));
 
   test("gets the failing member's last lines in its thread, once and without informational lines", async () => {
     const { stage } = setUp(healthy({ m2: { daemon: 'crash-looping' } }), { log: buildCrashLoopLog(30) });
