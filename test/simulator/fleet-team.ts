@@ -87,6 +87,11 @@ export async function openTeam(...specs) {
     return messages.slice(from);
   }
 
+  async function readExport({ id }, format: string): Promise<string> {
+    const posted = await send('Ada', { kind: 'line', text: `timeline ${id} --format ${format}` });
+    return posted.find(({ file }) => file !== undefined).file;
+  }
+
   await fleet.wait(70);
   return Object.assign(fleet, {
     messages,
@@ -104,11 +109,9 @@ export async function openTeam(...specs) {
     },
     /** Oldest first. */
     listIncidents: async (cluster = 'prod') => fleet.store.listIncidents({ cluster }).toReversed(),
+    readExport,
     /** Returns the report of an incident or a run without its escapes. */
-    async readReport({ id }, format = 'md'): Promise<string> {
-      const posted = await send('Ada', { kind: 'line', text: `timeline ${id} --format ${format}` });
-      return posted.find(({ file }) => file !== undefined).file.replaceAll('\\', '');
-    },
+    readReport: async (subject, format = 'md') => (await readExport(subject, format)).replaceAll('\\', ''),
     setLink(state: 'up' | 'down', names = Object.keys(fleet.sites)): void {
       for (const name of names) fleet.sites[name].isCut = state === 'down';
     },

@@ -26,6 +26,7 @@ import { SILENT_LOG } from '../support/system/silent-log.ts';
 import { createMemoryStore } from '../support/sqlite/memory-store.ts';
 import { LXD_STEP_CATALOG } from '../../src/engine/step-catalog.ts';
 import { formatPoolReadings, probeModel, withOverload } from './model-probe.ts';
+import { asModel } from './model-time.ts';
 import { replaceLocalPool } from '../support/member/storage-recordings.ts';
 
 const LOST = {
@@ -68,7 +69,7 @@ function createTime(sites) {
   const states = sites.map(({ world }) => world.state);
   const nowMs = () => Math.max(...states.map(({ now }) => now));
   const sleepers = new Set<{ readonly at: number; wake(): void }>();
-  const advanceTo = (at: number) => sites.forEach(({ world }) => advance(world, at));
+  const advanceTo = (at: number) => asModel(() => sites.forEach(({ world }) => advance(world, at)));
   return {
     clock: { nowMs, monotonicMs: nowMs },
     advanceTo,
@@ -116,7 +117,9 @@ function createMemberPorts(sites, { clock, sleep, advanceTo }) {
     probe: async (cluster) => {
       const site = sites[cluster.name];
       advanceTo(clock.nowMs());
-      const probed = probeModel(site, cluster, (member) => isReachable(site, member), addHostParts(site));
+      const probed = asModel(() =>
+        probeModel(site, cluster, (member) => isReachable(site, member), addHostParts(site)),
+      );
       const durationMs = site.isCut ? SSH_TIMEOUT_MS : site.probeMs;
       if (durationMs > 0) await sleep(durationMs);
       return { ...(site.isLoaded ? withOverload(probed) : probed), endedAt: clock.nowMs() };
@@ -127,10 +130,10 @@ function createMemberPorts(sites, { clock, sleep, advanceTo }) {
       if (!isReachable(site, member)) return { kind: 'unreachable', reason: 'timed out' };
       const until = async (condition, seconds) => {
         const deadline = clock.nowMs() + seconds * 1000;
-        while (!condition() && clock.nowMs() < deadline) await sleep(2000);
+        while (!asModel(condition) && clock.nowMs() < deadline) await sleep(2000);
         return condition();
       };
-      const outcome = await callMember(site.world, member, request, until);
+      const outcome = await asModel(() => callMember(site.world, member, request, until));
       await sleep(200);
       return isReachable(site, member) ? outcome : LOST;
     },
@@ -139,8 +142,8 @@ function createMemberPorts(sites, { clock, sleep, advanceTo }) {
         const { world, member: find } = sites[name];
         return members.map((member) =>
           request?.name === 'remove'
-            ? { member, removal: readRemovalFacts(world, find(member), request.members[0]) }
-            : { member, facts: ok(readMaintenanceFacts(world, find(member))) },
+            ? { member, removal: asModel(() => readRemovalFacts(world, find(member), request.members[0])) }
+            : { member, facts: ok(asModel(() => readMaintenanceFacts(world, find(member)))) },
         );
       },
       readPackages: async ({ name }, member) => ok(readInstalledPackages(sites[name].member(member))),

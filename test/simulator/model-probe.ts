@@ -25,6 +25,7 @@ import type { ClusterConfig } from '../../src/domain/observation/cluster-config.
 import { getStartTicks, getUptimeS, type Simulation } from './simulation.ts';
 import { canWrite } from '../../src/simulator/model/raft.ts';
 import { parseCertificates, parseClusterFingerprint } from '../../src/lxd/parse/certificates.ts';
+import { asLockstep } from './model-time.ts';
 import { parseCephHealth } from '../../src/lxd/parse/services.ts';
 import { collectServices, askCeph } from './model-services.ts';
 import { selectCephReaders } from '../../src/domain/cluster/services.ts';
@@ -320,7 +321,7 @@ function startModelProbe(
       releases: releaseTable,
       patterns: logPatterns,
     };
-    const { facts } = parseMember({ memberMs: at, elapsedMs: 0, parts }, parsing);
+    const { facts } = asLockstep(() => parseMember({ memberMs: at, elapsedMs: 0, parts }, parsing));
     return { ...facts, ...readCertificates(context), ...measureDirectly(world, measured, facts, testsLinks, at) };
   };
 }

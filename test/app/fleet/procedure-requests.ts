@@ -2,7 +2,10 @@
 import { updateLeader } from '../../../src/simulator/model/raft.ts';
 import { findScenario } from '../../../src/simulator/scenarios.ts';
 import { servesDatabase } from '../../simulator/model-readers.ts';
+import { APPROVALS } from '../../support/engine/procedure-lines.ts';
 import { startTeam } from './team.ts';
+
+export { REQUESTS } from '../../support/engine/procedure-lines.ts';
 
 /** An election is no outage. */
 const ELECTION_S = 10;
@@ -13,38 +16,7 @@ const MAX_RUN_S = 4 * 3600;
 const PARTITIONED_PROBE_MS = 10_000;
 const ANNOUNCES_OUTAGE = /Downtime:?\s+[^\n]*(?:whole API is down|API is down on all|API unavailable)/;
 
-const BREAK_GLASS = '--break-glass "it is dead"';
-
-/** A request for each procedure, in a scenario in which it is planned if all links work. */
-export const REQUESTS = {
-  'sql-live': { scenario: 'stale-while-serving', line: 'recover prod --strategy sql-live' },
-  'patch-in-place': { scenario: 'downgraded-all', line: 'recover prod --strategy patch-in-place' },
-  'stop-patch-start': { scenario: 'downgraded-all', line: 'recover prod --strategy stop-patch-start' },
-  'align-revision': { scenario: 'upgrade-waiting', line: 'recover prod --strategy align-revision --to HIGHER' },
-  'planned-downgrade': { scenario: 'upgraded', line: 'recover prod --strategy planned-downgrade --to LOWER' },
-  rollback: { scenario: 'downgraded-all', first: 'recover prod', line: 'recover prod --strategy rollback --of FIRST' },
-  'unblock-dead-row': { scenario: 'dead-row', line: 'recover prod --strategy unblock-dead-row', confirm: BREAK_GLASS },
-  upgrade: { scenario: 'upgrade-due', line: 'upgrade prod' },
-  restart: { scenario: 'healthy', line: 'restart prod' },
-  hold: { scenario: 'auto-refresh-not-held', line: 'hold prod' },
-  unhold: { scenario: 'healthy', line: 'unhold prod' },
-  evacuate: { scenario: 'healthy', line: 'evacuate prod m2 --move-instances' },
-  restore: { scenario: 'evacuated', line: 'restore prod m3 --move-instances' },
-  reboot: { scenario: 'healthy', line: 'reboot prod' },
-  'update-hosts': { scenario: 'updates-pending', line: 'update-hosts prod' },
-  resync: { scenario: 'database-damaged', line: 'resync prod m2' },
-  'renew-certificate': { scenario: 'certificate-missed', line: 'renew-certificate prod m3' },
-  remove: { scenario: 'member-dead', line: 'remove prod m3', confirm: '--confirm-dead m3' },
-  'recover-quorum': {
-    scenario: 'majority-dead',
-    line: 'recover-quorum prod m2 m3',
-    confirm: `--confirm-dead m2,m3 ${BREAK_GLASS}`,
-  },
-};
-
 export const bothWays = (member, ...peers) => peers.flatMap((peer) => [`${member}>${peer}`, `${peer}>${member}`]);
-
-const APPROVALS = { required: 1, allowRequester: false, console: true, breakGlass: ['slack:U2'], expiresMs: 900_000 };
 
 export function cut(site, links): void {
   for (const [from, to] of links.map((link) => link.split('>'))) {

@@ -47,6 +47,7 @@ const BENCHES: Readonly<Record<string, Bench>> = {
     needs: [],
     run: async (rounds, options) => (await import('./commands-bench.ts')).benchCommands(options, rounds ?? 3),
   },
+  runs: { needs: [], run: async (_rounds, options) => (await import('./runs-bench.ts')).benchRuns(options) },
   watch: { needs: [], run: async (rounds) => (await import('./watch-bench.ts')).benchWatch(rounds ?? 30) },
   fleet: { needs: [], run: async (rounds) => (await import('./fleet-bench.ts')).benchFleet(rounds ?? 20) },
   recovery: {
