@@ -3,8 +3,10 @@
  * statements. Provides transactions (`commit`) and wraps SQLite errors. The only table that this module reads is
  * `meta`.
  */
+import type { RunId } from '../../domain/common/ids.ts';
 import type { Problem } from '../../domain/common/problem.ts';
 import { err, ok, type Result } from '../../domain/common/result.ts';
+import type { Run } from '../../domain/run/run.ts';
 import { STORAGE_ERRORS } from '../../messages/storage.ts';
 import { META_KEYS } from '../../ports/meta-keys.ts';
 import type { DataFiles } from './data-files.ts';
@@ -33,8 +35,15 @@ export interface Connection {
   commit<T>(work: () => T): T;
   /** Runs `work` without a transaction. Errors are wrapped as in `commit`. */
   read<T>(work: () => T): T;
+  /**
+   * The plans and steps of running runs, which would otherwise be parsed again after each step. It is empty after a
+   * rollback, and after another connection has written.
+   */
+  getRunCache(): Map<RunId, RunBody>;
   close(): void;
 }
+
+export type RunBody = Pick<Run, 'plan' | 'compiled' | 'steps'>;
 
 export interface ConnectionOptions {
   readonly files: DataFiles;
@@ -154,6 +163,8 @@ export function wrapDatabase(raw: Database, directory: string): Connection {
     statements.set(sql, statement);
     return statement;
   };
+  const runCache = new Map<RunId, RunBody>();
+  let cachedVersion: unknown;
   let isCommitting = false;
   // Uses plain BEGIN and COMMIT statements, because the transaction wrapper of better-sqlite3 costs several times as
   // much as a small write.
@@ -164,6 +175,9 @@ export function wrapDatabase(raw: Database, directory: string): Connection {
       const value = work();
       if (raw.inTransaction) prepare('COMMIT').run();
       return value;
+    } catch (error) {
+      runCache.clear();
+      throw error;
     } finally {
       isCommitting = false;
       // SQLite may already have rolled back, for example on a full disk: https://www.sqlite.org/lang_transaction.html
@@ -187,6 +201,12 @@ export function wrapDatabase(raw: Database, directory: string): Connection {
     },
     commit: <T>(work: () => T) => guarded(() => inTransaction(work)),
     read: guarded,
+    getRunCache() {
+      const version = prepare('PRAGMA data_version').pluck().get();
+      if (version !== cachedVersion) runCache.clear();
+      cachedVersion = version;
+      return runCache;
+    },
     close: () => {
       raw.close();
     },

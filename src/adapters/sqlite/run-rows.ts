@@ -8,7 +8,7 @@ import type { RunEvent } from '../../domain/timeline/event-payloads.ts';
 import type { StepNote } from '../../domain/timeline/run-details.ts';
 import type { CompiledStep } from '../../domain/plan/step.ts';
 import type { ApprovalRecord, Run, RunState, StepRecord, StepState } from '../../domain/run/run.ts';
-import type { Connection } from './connection.ts';
+import type { Connection, RunBody } from './connection.ts';
 import { parsePlan, serializePlan } from './plan-text.ts';
 
 interface RunRow {
@@ -16,8 +16,6 @@ interface RunRow {
   readonly cluster: ClusterName;
   readonly strategy: RunType;
   readonly state: RunState;
-  readonly plan: string;
-  readonly compiled: string;
   readonly digest: string;
   readonly requested_by: string;
   readonly requester_described_as: string;
@@ -34,6 +32,7 @@ interface RunRow {
 }
 
 interface StepRow {
+  readonly ordinal: number;
   readonly id: string;
   readonly member: MemberName;
   readonly state: StepState;
@@ -54,8 +53,11 @@ interface ApprovalRow {
   readonly reason: string | null;
 }
 
+const SELECT_RUN = `SELECT id, cluster, strategy, state, digest, requested_by, requester_described_as, reason, created_at,
+  expires_at, started_at, ended_at, says, resumes, code_version, incident, abort_requested_by FROM run`;
+
 export function findRunRow(connection: Connection, id: RunId): Run | null {
-  const row = connection.select<RunRow>('SELECT * FROM run WHERE id = ?').get(id);
+  const row = connection.select<RunRow>(`${SELECT_RUN} WHERE id = ?`).get(id);
   return row === undefined ? null : toRun(connection, row);
 }
 
@@ -73,7 +75,7 @@ export function selectRuns(
   ...values: readonly (string | number | null)[]
 ): readonly Run[] {
   return connection
-    .select<RunRow>(`SELECT * FROM run ${tail}`)
+    .select<RunRow>(`${SELECT_RUN} ${tail}`)
     .all(...values)
     .map((row) => toRun(connection, row));
 }
@@ -140,16 +142,40 @@ export function insertApproval(connection: Connection, run: RunId, record: Appro
   );
 }
 
+/** Every write to a step must call this, or later reads of a running run would miss it. */
+export function reloadStep(connection: Connection, run: RunId, id: string, member: MemberName): void {
+  const cache = connection.getRunCache();
+  const body = cache.get(run);
+  const sql = 'SELECT * FROM step WHERE run = ? AND id = ? AND member = ?';
+  const row = connection.select<StepRow>(sql).get(run, id, member);
+  if (body === undefined || row === undefined) return;
+  cache.set(run, { ...body, steps: body.steps.with(row.ordinal, toStep(row)) });
+}
+
+function readRunBody(connection: Connection, id: RunId): RunBody {
+  const texts = connection.select<Record<'plan' | 'compiled', string>>('SELECT plan, compiled FROM run WHERE id = ?');
+  const row = texts.get(id);
+  if (row === undefined) throw new Error(`no run ${id} in the database`);
+  return {
+    plan: parsePlan(row.plan),
+    compiled: fromJson<readonly CompiledStep[]>(row.compiled),
+    steps: connection.select<StepRow>('SELECT * FROM step WHERE run = ? ORDER BY ordinal').all(id).map(toStep),
+  };
+}
+
 function toRun(connection: Connection, row: RunRow): Run {
-  const steps = connection.select<StepRow>('SELECT * FROM step WHERE run = ? ORDER BY ordinal').all(row.id);
+  const cache = connection.getRunCache();
+  const body = cache.get(row.id) ?? readRunBody(connection, row.id);
+  if (row.state === 'running') cache.set(row.id, body);
+  else cache.delete(row.id);
   const approvals = connection.select<ApprovalRow>('SELECT * FROM approval WHERE run = ? ORDER BY ordinal').all(row.id);
   return {
     id: row.id,
     cluster: row.cluster,
     strategy: row.strategy,
     state: row.state,
-    plan: parsePlan(row.plan),
-    compiled: fromJson<readonly CompiledStep[]>(row.compiled),
+    plan: body.plan,
+    compiled: body.compiled,
     digest: row.digest,
     requestedBy: row.requested_by,
     requesterDescribedAs: row.requester_described_as,
@@ -159,7 +185,7 @@ function toRun(connection: Connection, row: RunRow): Run {
     startedAt: row.started_at,
     endedAt: row.ended_at,
     approvals: approvals.map(toApproval),
-    steps: steps.map(toStep),
+    steps: body.steps,
     explanation: row.says === null ? null : fromJson<readonly RunEvent[]>(row.says),
     resumes: row.resumes,
     codeVersion: row.code_version,

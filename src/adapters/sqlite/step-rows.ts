@@ -11,7 +11,7 @@ import type { Run, RunState, StepState } from '../../domain/run/run.ts';
 import type { StepChange, Store } from '../../ports/store.ts';
 import { bumpRunCards } from './cards.ts';
 import type { Connection } from './connection.ts';
-import { toNullableJson, requireRunRow } from './run-rows.ts';
+import { reloadStep, requireRunRow, toNullableJson } from './run-rows.ts';
 import { insertEntries } from './timeline.ts';
 
 export function writeStepIntent(
@@ -54,7 +54,8 @@ export function writeStepOutcome(connection: Connection, change: StepChange): Ru
   return finishStepChange(connection, change);
 }
 
-function finishStepChange(connection: Connection, change: Pick<StepChange, 'run' | 'at' | 'entries'>): Run {
+function finishStepChange(connection: Connection, change: StepKey & Pick<StepChange, 'at' | 'entries'>): Run {
+  reloadStep(connection, change.run, change.step, change.member);
   bumpRunCards(connection, change.run);
   insertEntries(connection, change.entries, change.at);
   return requireRunRow(connection, change.run);
