@@ -9,17 +9,14 @@ import type { PlanStage } from '../plan/step.ts';
 import type { Run } from './run.ts';
 import { getStepKind, isSkipped, listStageRecords, mayHaveTakenEffect } from './steps.ts';
 
-export type StageDecision = 'runs' | 'skipped' | 'undecided';
-
-export function getStageDecision(run: Run, stage: PlanStage): StageDecision {
-  if (stage.ifRebootDue === undefined) return 'runs';
-  const listRecords = (stages: readonly PlanStage[]) => stages.flatMap((each) => listStageRecords(run, each));
-  const wider = run.plan.stages.filter((other) => covers(other, stage));
-  if (listRecords(wider).some(isSkipped)) return 'skipped';
+/** Whether a gate may still skip this stage, which is one of the run's remaining ones. */
+export function maySkipStage(run: Run, stage: PlanStage): boolean {
+  if (stage.ifRebootDue === undefined) return false;
+  const same = run.plan.stages.filter((other) => covers(other, stage) && covers(stage, other));
   // A reading of the instances changes nothing, so the next gate may still find that no reboot is due.
-  const records = listRecords(wider.filter((other) => covers(stage, other)));
-  const hasBegun = records.some((record) => getStepKind(record) !== 'record-instances' && mayHaveTakenEffect(record));
-  return hasBegun ? 'runs' : 'undecided';
+  return !same
+    .flatMap((each) => listStageRecords(run, each))
+    .some((record) => getStepKind(record) !== 'record-instances' && mayHaveTakenEffect(record));
 }
 
 /** Lists the stages that are skipped together with this one, which includes those of each single member. */

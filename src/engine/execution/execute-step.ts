@@ -16,7 +16,6 @@ import { awaitGate, type ClosedGate, showWait, type SkippedGate } from './gate.t
 import { compareWithRecord, recordInstances } from './compare-instances.ts';
 import { findOutdatedCheck } from './outdated-check.ts';
 import { skipStages } from './skip-stages.ts';
-import { getStageDecision } from '../../domain/run/skipped-stages.ts';
 
 /**
  * Maximum number of times a step is sent. For a read-only step, the limit applies to consecutive attempts by one
@@ -40,8 +39,6 @@ export async function runSteps(
   steps: readonly RunStep[],
 ): Promise<{ readonly kind: 'done' | 'incomplete' | 'skipped' | 'deferred' } | ClosedGate> {
   const stage = steps[0]?.stage;
-  // Lockstep may have stopped while it recorded the skipped steps.
-  if (stage !== undefined && getStageDecision(run, stage) === 'skipped') return skipStages(context, stage, new Map());
   const results = await Promise.all(steps.map((step) => runStep(context, run, step)));
   const gate = results.find((result) => typeof result !== 'string');
   if (gate?.kind === 'skipped' && stage !== undefined) return skipStages(context, stage, gate.reasons);

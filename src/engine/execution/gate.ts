@@ -28,7 +28,7 @@ import {
 import { isHeldUpdate } from '../../procedures/shared/failed-updates.ts';
 import { buildPlannerContext, type StrategyInput } from '../../procedures/shared/planner-context.ts';
 import { findSkippable } from '../../procedures/shared/rolling-reboot.ts';
-import { getStageDecision } from '../../domain/run/skipped-stages.ts';
+import { maySkipStage } from '../../domain/run/skipped-stages.ts';
 import { findShutdownDelay } from '../../procedures/shared/shutdown.ts';
 import { isWorkInProgress } from '../../procedures/shared/stop-reasons.ts';
 import { formatShutdownDelay } from '../../messages/plans/shutdown.ts';
@@ -92,7 +92,7 @@ export async function awaitGate(context: RunContext, run: Run, step: Step): Prom
   if (waitS === null) return { kind: 'open', isExplained: false };
   const { deps, draining, journal } = context;
   const isCheckpoint = gate?.isCheckpoint === true && !mayHaveRun(requireStepRecord(run, step));
-  const candidates = getStageDecision(run, step.stage) === 'undecided' ? step.stage.ifRebootDue : undefined;
+  const candidates = maySkipStage(run, step.stage) ? step.stage.ifRebootDue : undefined;
   const startedAt = deps.clock.monotonicMs();
   let closedAt: number | undefined;
   let faultySince: number | undefined;
