@@ -6,7 +6,7 @@ import type { Run, StepRecord } from '../domain/run/run.ts';
 import type { RunEvent } from '../domain/timeline/event-payloads.ts';
 import { getStepTraits } from '../domain/plan/step-table.ts';
 import { formatStepTitle } from '../messages/plans/stages.ts';
-import { listRunSteps, type RunStep } from '../domain/run/steps.ts';
+import { listRunSteps, type RunStep, splitNote } from '../domain/run/steps.ts';
 import type { UnmetCondition } from '../domain/verification/index.ts';
 import type { RunSnapshot } from './reprobe.ts';
 import { hasSentChange } from '../domain/run/admission.ts';
@@ -61,7 +61,7 @@ export function buildStepFailureOutcome(
   const failing = listRunSteps(run)
     .filter(({ key, record }) => tried.has(key) && record.state !== 'done')
     .map(({ record }) => record);
-  const why = [...failing.map((record) => toOpenStepEvent(run, record)), ...causes];
+  const why = [...failing.flatMap((record) => listOpenStepEvents(run, record)), ...causes];
   const mayClear = steps.some((step) => getStepTraits(step.call.kind).mayFailTransiently);
   const isUnknown = failing.some(({ state }) => state === 'unknown');
   const isRejected = failing.some(({ note }) => note?.code === 'rejected');
@@ -76,8 +76,9 @@ export function buildLeaseFailureOutcome(run: Run, { kind, reasons: why }: Lease
   return { kind: 'denied', run, denied: { kind: 'denied', why, remedy } };
 }
 
-function toOpenStepEvent({ plan }: Run, { id, member, state, note }: StepRecord): RunEvent {
-  return { code: 'step-open', id, member, title: formatStepTitle(plan, id, getPackaging(plan)), state, note };
+function listOpenStepEvents({ plan }: Run, { id, member, state, note }: StepRecord): readonly RunEvent[] {
+  const title = formatStepTitle(plan, id, getPackaging(plan));
+  return (splitNote(note) ?? [{ member, note }]).map((call) => ({ code: 'step-open', id, title, state, ...call }));
 }
 
 const MAX_UNMET_SHOWN = 5;

@@ -4,13 +4,14 @@
  * sent.
  */
 import { assertNever } from '../domain/common/assert-never.ts';
+import type { MemberName } from '../domain/common/ids.ts';
 import { redactOutput } from '../domain/common/redact-secrets.ts';
 import type { RunEvent } from '../domain/timeline/event-payloads.ts';
 import type { StepNote } from '../domain/timeline/run-details.ts';
 import { extendTimeout } from '../domain/observation/cluster-config.ts';
 import type { MemberCall } from '../domain/plan/member-call.ts';
 import type { StepParamsOf } from '../domain/plan/step-type.ts';
-import type { PlanStep } from '../domain/plan/step.ts';
+import { listCalledMembers, type PlanStep } from '../domain/plan/step.ts';
 import type { Run } from '../domain/run/run.ts';
 import { mayHaveRun, mayHaveTakenEffect, requireStepRecord, type Step } from '../domain/run/steps.ts';
 import { type CallArguments, extendCall, parseCall } from '../lxd/call.ts';
@@ -70,7 +71,35 @@ function sendCall(context: RunContext, run: Run, step: Step, approvers: readonly
   const call = text === undefined ? null : parseCall(text);
   if (call === null) throw new Error(`run ${run.id} has no call for step ${step.key}`);
   if (step.call.kind === 'receive-file') return sendFile(context, run, step, { params: step.call, call, approvers });
-  return send(context, run, step, extendCall(call, buildRunArguments(context, approvers)));
+  const extended = extendCall(call, buildRunArguments(context, approvers));
+  return callMembers(step, (member) => send(context, run, step, extended, member), isStillOpen);
+}
+
+/** Whether the result of sending a polled step leaves its outcome open. */
+export function isStillOpen({ kind, note }: SendResult): boolean {
+  return kind === 'unknown' || (note.code === 'answer' && note.status === 'waiting');
+}
+
+/**
+ * Calls the step's members in parallel. The step is done if all are. A result that is still open comes before a failure,
+ * so that an operator who marks the step as done skips no member that the pause has not named.
+ */
+async function callMembers<Result extends SendResult | ProgressResult>(
+  step: PlanStep,
+  callMember: (member: MemberName) => Promise<Result>,
+  isOpen: (result: Result) => boolean,
+): Promise<Result> {
+  const members = listCalledMembers(step);
+  if (members.includes(step.member)) return callMember(step.member);
+  const results = await Promise.all(members.map(async (member) => ({ member, result: await callMember(member) })));
+  const rank = ({ result }: { readonly result: Result }): number =>
+    result.kind === 'done' ? 2 : Number(!isOpen(result));
+  const [first] = results.sort((a, b) => rank(a) - rank(b));
+  if (first === undefined) throw new Error(`step ${step.id} calls no member`);
+  const calls = results
+    .filter(({ result }) => result.kind !== 'done')
+    .map(({ member, result }) => ({ member, note: result.note }));
+  return calls.length === 0 ? first.result : { ...first.result, note: { ...first.result.note, calls } };
 }
 
 interface FileStep {
@@ -175,9 +204,15 @@ function getLockOwner({ deps, id }: RunContext): LockOwner {
   return { installation: deps.leaseClient.installation, run: id };
 }
 
-async function send(context: RunContext, run: Run, step: Step, call: MemberCall): Promise<SendResult> {
+async function send(
+  context: RunContext,
+  run: Run,
+  step: Step,
+  call: MemberCall,
+  member = step.member,
+): Promise<SendResult> {
   const timeoutMs = computeExecTimeoutMs(context, step);
-  const outcome = await exec(context, step, { call, timeoutMs, startWithinMs: timeoutMs - step.timeoutMs });
+  const outcome = await exec(context, { member }, { call, timeoutMs, startWithinMs: timeoutMs - step.timeoutMs });
   const rejection = findRejection(context.cluster, step.call.kind, outcome);
   if (rejection === null || outcome.kind !== 'exited') return readOutcome(context, step, outcome);
   const note = { code: 'rejected', rejection, hasNeverRun: !mayHaveRun(requireStepRecord(run, step)) } as const;
@@ -195,14 +230,34 @@ export async function checkPostcondition(context: RunContext, step: PlanStep): P
   return context.deps.catalog.readCheck(step, outcome.stdout, outcome.code);
 }
 
-interface ProgressResult {
+export interface ProgressResult {
   readonly kind: 'done' | 'failed' | 'not-done' | 'open';
   readonly note: StepNote;
   readonly output: string | null;
 }
 
-/** Runs the check of a polled step. It may wait on the member for as long as the step itself. */
-export async function checkProgress(context: RunContext, step: PlanStep): Promise<ProgressResult> {
+/**
+ * Runs the check of a polled step. It may wait on a member for as long as the step itself. A member that is done is added
+ * to `finished`, and is not asked again.
+ */
+export function checkProgress(
+  context: RunContext,
+  step: PlanStep,
+  finished: Map<MemberName, ProgressResult>,
+): Promise<ProgressResult> {
+  const check = async (member: MemberName): Promise<ProgressResult> => {
+    const result = finished.get(member) ?? (await checkMemberProgress(context, { ...step, member }));
+    if (result.kind === 'done') finished.set(member, result);
+    return result;
+  };
+  return callMembers(step, check, (result) => result.kind === 'open' && !needsOperator(result.note));
+}
+
+export function needsOperator({ code }: StepNote): boolean {
+  return code === 'look-rejected' || code === 'host-key';
+}
+
+async function checkMemberProgress(context: RunContext, step: PlanStep): Promise<ProgressResult> {
   const timeoutMs = computeExecTimeoutMs(context, step);
   const outcome = await exec(context, step, { call: buildCheckCall(step), timeoutMs });
   const rejection = findRejection(context.cluster, step.call.kind, outcome);

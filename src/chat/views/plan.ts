@@ -15,7 +15,7 @@ import {
   removesFailedJoin,
 } from '../../domain/plan/plan.ts';
 import { listPlannedInstances } from '../../domain/plan/planned-instances.ts';
-import { splitCodeHash, type CompiledStep, type PlanStep } from '../../domain/plan/step.ts';
+import { listCalledMembers, splitCodeHash, type CompiledStep, type PlanStep } from '../../domain/plan/step.ts';
 import type { InvalidatedApproval } from '../../domain/policy/approval-validity.ts';
 import type { ApprovalRecord } from '../../domain/run/run.ts';
 import type { MissingLink } from '../../domain/timeline/access-params.ts';
@@ -262,7 +262,7 @@ function stagesTable(plan: Plan): Block {
     plan.stages.map((stage, index) => [
       String(index + 1),
       formatStageTitle(plan, stage, pkg) + (stage.ifRebootDue === undefined ? '' : PLAN_CARD.ifRebootDue()),
-      stage.steps.map((step) => step.member).join(', '),
+      stage.steps.flatMap(listCalledMembers).join(', '),
       `${Math.ceil(Math.max(0, ...stage.steps.map(getTimeLimitMs)) / 1000)} s`,
     ]),
   );
@@ -304,7 +304,7 @@ export function commandBlocks(steps: ApprovedSteps, listSql: ListStepSql): reado
     const own = planned.find(({ id, member }) => id === step.id && member === step.member);
     return {
       step: step.id,
-      members,
+      members: own?.member === members ? listAll(listCalledMembers(own)) : members,
       call: splitCodeHash(step)?.call ?? step.text,
       remark: own === undefined ? '' : formatCommandNote(steps.plan, own, getTimeLimitMs(own)),
       sql: own === undefined ? [] : listSql(own.call),

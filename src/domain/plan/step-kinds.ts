@@ -163,8 +163,14 @@ export type StepParams =
       /** `revision` is the version of a package. Stored plans have it, and are compared with new ones. */
       readonly isPackage?: true;
     }
-  /** Wait up to `waitS` until the member can forward requests to `peer`. */
-  | { readonly kind: 'await-peer'; readonly peer: MemberName; readonly waitS: number; readonly ifMoved?: true }
+  /** Wait up to `waitS` until the member, or else each member in `from`, can forward requests to `peer`. */
+  | {
+      readonly kind: 'await-peer';
+      readonly peer: MemberName;
+      readonly waitS: number;
+      readonly ifMoved?: true;
+      readonly from?: readonly MemberName[];
+    }
   /** Wait until `settleS` have passed since the restore, then check that the member's instances still run. */
   | { readonly kind: 'settle'; readonly run: RunId; readonly settleS: number }
   /** Store the addresses, connectivity and ports of the member's running instances. The daemon has `waitS` to answer. */

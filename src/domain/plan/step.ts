@@ -23,6 +23,11 @@ export interface PlanStep {
   readonly timeoutMs: number;
 }
 
+/** Lists the members that get the step's call. A wait for a member's peers is that member's step, and calls each peer. */
+export function listCalledMembers({ member, call }: Pick<PlanStep, 'member' | 'call'>): readonly MemberName[] {
+  return (call.kind === 'await-peer' ? call.from : undefined) ?? [member];
+}
+
 /**
  * A condition that must hold on a fresh probe each time before a step of the stage is sent. The plan's procedure
  * evaluates it. It adds to the gate that every stage has which may stop an online daemon.

@@ -5,7 +5,7 @@
 import { memberNames, type MemberName } from '../common/ids.ts';
 import { STEP_TABLE } from '../plan/step-table.ts';
 import { STEP_GROUPS, type StepGroup } from '../plan/step-groups.ts';
-import type { StepKind } from '../plan/step-kinds.ts';
+import { listCalledMembers, type PlanStep } from '../plan/step.ts';
 import type { AccessProblem } from '../plan/member-access.ts';
 import type { ClusterConfig } from '../observation/cluster-config.ts';
 import type { ClusterObservation, MemberFacts, MemberObservation, ProgramFacts } from '../observation/observation.ts';
@@ -14,9 +14,10 @@ import { findClusterPackaging, getPackaging, type HasPackaging, storePackaging }
 
 export type ClusterAccess = Pick<ClusterConfig, 'name' | 'ssh'>;
 
-export interface MemberStep {
-  readonly member: MemberName;
-  readonly call: { readonly kind: StepKind };
+export type MemberStep = Pick<PlanStep, 'member' | 'call'>;
+
+function isCalled(member: MemberName, steps: readonly MemberStep[]): boolean {
+  return steps.some((step) => listCalledMembers(step).includes(member));
 }
 
 export function isReadOnly({ ssh }: Pick<ClusterConfig, 'ssh'>): boolean {
@@ -51,9 +52,9 @@ export function isUnwritable({ facts }: Pick<MemberObservation, 'facts'>): boole
 export function mayLeaveUnlocked(
   unwritable: readonly MemberName[],
   memberCount: number,
-  steps: readonly Pick<MemberStep, 'member'>[],
+  steps: readonly MemberStep[],
 ): boolean {
-  return 2 * unwritable.length <= memberCount && !steps.some(({ member }) => unwritable.includes(member));
+  return 2 * unwritable.length <= memberCount && !unwritable.some((member) => isCalled(member, steps));
 }
 
 function toMemberGroup(group: StepGroup | 'any', owner: HasPackaging): StepGroup | 'any' {
@@ -108,7 +109,7 @@ function findProgramProblems(
   const needed =
     steps === null && outdated.length === members.length
       ? outdated
-      : outdated.filter((name) => steps?.some(({ member }) => member === name));
+      : outdated.filter((name) => isCalled(name, steps ?? []));
   return needed.length === 0 ? [] : [{ of: 'program-outdated', cluster, members: needed }];
 }
 
@@ -118,7 +119,7 @@ function findDiskProblems(
   steps: readonly MemberStep[],
 ): readonly AccessProblem[] {
   const unwritable = members.filter(isUnwritable);
-  const involved = unwritable.filter(({ member }) => steps.some((step) => step.member === member));
+  const involved = unwritable.filter(({ member }) => isCalled(member, steps));
   if (mayLeaveUnlocked(memberNames(unwritable), members.length, steps)) return [];
   const isReadOnlyDisk = ({ facts }: MemberObservation): boolean => facts?.isDiskReadOnly === true;
   return groupBy(involved.length > 0 ? involved : unwritable, (member) => String(isReadOnlyDisk(member))).map(
@@ -139,7 +140,7 @@ function findGroupProblems(
 ): readonly AccessProblem[] {
   const policies = members.map(({ member, program }) => {
     const allowed = listAllowedGroups(program);
-    const own = steps.filter((step) => step.member === member);
+    const own = steps.filter((step) => listCalledMembers(step).includes(member));
     const needed = listNeededGroups(own, owner);
     return { member, allowed, missing: needed.filter((group) => !allowed.includes(group)) };
   });

@@ -3,6 +3,7 @@ import type { PlanStage, PlanStep } from '../plan/step.ts';
 import type { Run, StepRecord, StepState } from './run.ts';
 import { getStepTraits } from '../plan/step-table.ts';
 import type { StepKind } from '../plan/step-kinds.ts';
+import type { MemberNote, StepNote } from '../timeline/run-details.ts';
 import type { MemberName } from '../common/ids.ts';
 
 /**
@@ -32,6 +33,12 @@ export function listRunSteps(run: Run): readonly RunStep[] {
 /** A skipped step is stored as done. */
 export function isSkipped({ note }: Pick<StepRecord, 'note'>): boolean {
   return note?.code === 'skipped';
+}
+
+/** Splits the note of a step that has called other members into theirs. Returns null for any other step. */
+export function splitNote(note: StepNote | null): readonly MemberNote[] | null {
+  if (note?.code !== 'limit') return note?.calls ?? null;
+  return note.last.calls?.map((call) => ({ ...call, note: { ...note, last: call.note } })) ?? null;
 }
 
 /** A step's ID consists of the stage number and the step kind. */

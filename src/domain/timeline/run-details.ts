@@ -143,7 +143,17 @@ export type Rejection =
 /** `not-decidable`: it is unknown whether a reboot was due. `not-planned`: one was, but the plan announced none. */
 export type SkipReason = 'not-due' | 'not-decidable' | 'not-planned';
 
-export type StepNote =
+export type StepNote = CallNote & {
+  /** Set if the step has called other members than its own. It lists those that are not done, and the note is the first's. */
+  readonly calls?: readonly MemberNote[];
+};
+
+export interface MemberNote {
+  readonly member: MemberName;
+  readonly note: StepNote;
+}
+
+type CallNote =
   /** The result line that the step's script printed last: a status, and values that are untrusted member output. */
   | { readonly code: 'answer'; readonly status: string; readonly values: Readonly<Record<string, string>> }
   /** What `tidy-updates` has counted. */

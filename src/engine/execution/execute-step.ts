@@ -4,13 +4,13 @@
  */
 import type { Run, StepState } from '../../domain/run/run.ts';
 import { loadApprovers } from '../approvers.ts';
-import { type SendResult, sendStep } from '../send.ts';
+import { isStillOpen, type SendResult, sendStep } from '../send.ts';
 import { keepTimersAhead } from '../lease/upgrade-timers.ts';
 import type { RunContext } from '../run-context.ts';
 import { listRunSteps, type RunStep, type Step, requireStepRecord } from '../../domain/run/steps.ts';
 import { recordIntent, recordSent, recordOutcome } from './step-record.ts';
 import { reconcileStep } from './reconcile-step.ts';
-import { isStillOpen, pollStep } from './poll-step.ts';
+import { pollStep } from './poll-step.ts';
 import { findPollLimitMs } from '../../domain/plan/step-table.ts';
 import { awaitGate, type ClosedGate, showWait, type SkippedGate } from './gate.ts';
 import { compareWithRecord, recordInstances } from './compare-instances.ts';

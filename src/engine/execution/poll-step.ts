@@ -2,12 +2,13 @@
  * Follows a step whose work outlasts its call, such as an evacuation or a reboot, by repeating its read-only check.
  * Nothing is sent again here. An unreachable member is expected, so only the step's time limit ends the wait.
  */
+import type { MemberName } from '../../domain/common/ids.ts';
 import type { StepNote } from '../../domain/timeline/run-details.ts';
 import type { Run, StepState } from '../../domain/run/run.ts';
 import { requireStepRecord, type Step } from '../../domain/run/steps.ts';
 import { extendLease, hasLease } from '../lease/run-lease.ts';
 import type { RunContext } from '../run-context.ts';
-import { checkProgress, type SendResult } from '../send.ts';
+import { checkProgress, needsOperator, type ProgressResult } from '../send.ts';
 import { recordOutcome } from './step-record.ts';
 
 const POLL_INTERVAL_MS = 500;
@@ -22,11 +23,6 @@ interface PollResult {
   readonly run: Run;
 }
 
-/** Whether the result of sending a polled step leaves its outcome open. */
-export function isStillOpen({ kind, note }: SendResult): boolean {
-  return kind === 'unknown' || (note.code === 'answer' && note.status === 'waiting');
-}
-
 /** Polls until the outcome is known, the limit has passed or an abort is requested, and records the outcome. */
 export async function pollStep(context: RunContext, run: Run, step: Step, limitMs: number): Promise<PollResult> {
   const { deps, draining, journal } = context;
@@ -39,13 +35,13 @@ export async function pollStep(context: RunContext, run: Run, step: Step, limitM
     await deps.failpoints.hit('after-outcome', step);
     return recorded;
   };
+  const finished = new Map<MemberName, ProgressResult>();
   while (!draining.aborted) {
     await deps.failpoints.hit('before-look', step);
-    const { kind, note, output } = await checkProgress(context, step);
+    const { kind, note, output } = await checkProgress(context, step, finished);
     if (kind === 'done' || kind === 'failed') return { kind, run: await record(kind, note, output) };
     if (kind === 'not-done') return { kind, run: await record('unknown', { code: 'looked', look: note }, output) };
-    const needsOperator = note.code === 'look-rejected' || note.code === 'host-key';
-    if (needsOperator || journal.read().abortRequestedBy !== null) {
+    if (needsOperator(note) || journal.read().abortRequestedBy !== null) {
       return { kind: 'unknown', run: await record('unknown', note, output) };
     }
     if (deps.clock.monotonicMs() >= deadline) {

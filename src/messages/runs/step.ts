@@ -1,4 +1,7 @@
 /** Formats the result of a step as one line. */
+import { groupBy } from '../../domain/common/group-by.ts';
+import { memberNames } from '../../domain/common/ids.ts';
+import { splitNote } from '../../domain/run/steps.ts';
 import { UPDATE_PROGRAM_COMMAND } from '../../text/member-program.ts';
 import { toDisplayName } from '../../domain/common/person.ts';
 import type { Rejection, StepNote } from '../../domain/timeline/run-details.ts';
@@ -12,6 +15,11 @@ import type { Packaging } from '../../domain/observation/packaging.ts';
 
 /** Formats a step result in full, including the raw values that the script printed. */
 export function formatStepNote(note: StepNote, pkg: Packaging): string {
+  const calls = splitNote(note)?.map((call) => ({ member: call.member, text: formatStepNote(call.note, pkg) }));
+  if (calls !== undefined) {
+    const groups = groupBy(calls, ({ text }) => text);
+    return groups.map((same) => `on ${memberNames(same).join(', ')}: ${same[0]?.text}`).join('; ');
+  }
   const result = formatResult(note, (one) => formatAnswerInFull(one, pkg));
   const losses = note.code === 'compared' ? listLosses(note.comparison, Infinity) : [];
   return losses.length === 0 ? result : `${result}. ${losses.join(' ').slice(0, -1)}`;

@@ -1,5 +1,5 @@
 /** The guards, stages and checks that the operations `evacuate`, `restore` and `reboot` share. */
-import type { MemberName } from '../../domain/common/ids.ts';
+import { type MemberName, memberNames } from '../../domain/common/ids.ts';
 import { risksSecondCopy } from '../../domain/finding/finding.ts';
 import { isInterrupted } from '../../domain/maintenance/instance-fate.ts';
 import { findMaintenanceFacts, isChangingState } from '../../domain/maintenance/stop-checks/gate-input.ts';
@@ -172,12 +172,13 @@ export function buildStateStage(
 /** A restore moves instances from any other member, so each must have reconnected to the member. */
 export function buildReconnectStage(
   context: PlannerContext,
-  { member: peer }: ReachedMember,
+  host: ReachedMember,
   condition: { readonly ifMoved?: true } = {},
 ): StageDraft {
+  const from = memberNames(inPhase(context, 'serving')).filter((member) => member !== host.member);
   return {
-    members: inPhase(context, 'serving').filter(({ member }) => member !== peer),
-    paramsFor: () => ({ kind: 'await-peer', peer, waitS: RECONNECT_WAIT_S, ...condition }),
+    members: from.length === 0 ? [] : [host],
+    paramsFor: () => ({ kind: 'await-peer', peer: host.member, from, waitS: RECONNECT_WAIT_S, ...condition }),
   };
 }
 
