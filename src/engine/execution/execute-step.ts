@@ -91,7 +91,7 @@ async function attemptStep(context: RunContext, initialRun: Run, step: Step, isF
     if (tries > 0) await keepTimersAhead(context, run);
     const gate = await awaitGate(context, run, step);
     if (gate.kind === 'closed' || gate.kind === 'skipped') return gate;
-    const intended = gate.kind === 'open' ? await recordIntent(context, step) : null;
+    const intended = gate.kind === 'open' ? await recordIntent(context, run, step) : null;
     if (intended === null) {
       if (isForced && tries === 0) context.stepsToRepeat.add(step.key);
       return state;

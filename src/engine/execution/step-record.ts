@@ -1,21 +1,24 @@
-/** The two commits for each step: its intent before it is sent, and its outcome afterward. */
+/**
+ * The two commits for each step: its intent before it is sent, and its outcome afterward. A read-only step that succeeds
+ * at once and proves no state has no timeline entries, because the entry of its stage says as much.
+ */
 import type { StepNote } from '../../domain/timeline/run-details.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { getStateObservation } from '../../domain/run/state-observation.ts';
-import type { Step } from '../../domain/run/steps.ts';
+import { requireStepRecord, type Step } from '../../domain/run/steps.ts';
 import { hasLease } from '../lease/run-lease.ts';
 import type { RunContext } from '../run-context.ts';
 import type { SendResult } from '../send.ts';
 
 /** Returns null, and the step must not start, if an abort was requested or the run has no lease. */
-export async function recordIntent(context: RunContext, step: Step): Promise<Run | null> {
+export async function recordIntent(context: RunContext, run: Run, step: Step): Promise<Run | null> {
   const { deps, journal } = context;
   await deps.failpoints.hit('before-intent', step);
   if (!hasLease(context)) return null;
   const at = deps.clock.nowMs();
-  const entries = [
-    journal.entry('step-started', { code: 'step-sent', id: step.id, member: step.member }, { member: step.member }),
-  ];
+  const event = { code: 'step-sent', id: step.id, member: step.member } as const;
+  const isRoutine = step.effect === 'read' && requireStepRecord(run, step).attempts === 0;
+  const entries = isRoutine ? [] : [journal.entry('step-started', event, { member: step.member })];
   const intended = await deps.store.recordIntent({ run: context.id, step: step.id, member: step.member, at, entries });
   if (!intended.ok) return null;
   deps.onChange();
@@ -59,6 +62,9 @@ export async function recordOutcome(
       stateObservation: state === 'done' ? getStateObservation(run, step, at) : null,
     },
   );
+  const before = requireStepRecord(run, step);
+  const isFirstResult = before.state === 'started' && before.attempts === 1;
+  const isRoutine = step.effect === 'read' && state === 'done' && isFirstResult && entry.state === undefined;
   const recorded = await deps.store.recordOutcome({
     run: context.id,
     step: step.id,
@@ -68,7 +74,7 @@ export async function recordOutcome(
     exitCode,
     note,
     output,
-    entries: [entry],
+    entries: isRoutine ? [] : [entry],
   });
   deps.onChange();
   return recorded;
