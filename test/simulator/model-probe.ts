@@ -25,7 +25,7 @@ import type { ClusterConfig } from '../../src/domain/observation/cluster-config.
 import { getStartTicks, getUptimeS, type Simulation } from './simulation.ts';
 import { canWrite } from '../../src/simulator/model/raft.ts';
 import { parseCertificates, parseClusterFingerprint } from '../../src/lxd/parse/certificates.ts';
-import { asLockstep } from './model-time.ts';
+import { asAnswer } from './model-time.ts';
 import { parseCephHealth } from '../../src/lxd/parse/services.ts';
 import { collectServices, askCeph } from './model-services.ts';
 import { selectCephReaders } from '../../src/domain/cluster/services.ts';
@@ -321,7 +321,7 @@ function startModelProbe(
       releases: releaseTable,
       patterns: logPatterns,
     };
-    const { facts } = asLockstep(() => parseMember({ memberMs: at, elapsedMs: 0, parts }, parsing));
+    const { facts } = asAnswer(() => parseMember({ memberMs: at, elapsedMs: 0, parts }, parsing));
     return { ...facts, ...readCertificates(context), ...measureDirectly(world, measured, facts, testsLinks, at) };
   };
 }

@@ -1,22 +1,28 @@
 /** Lets a benchmark tell the time of the simulated members from Lockstep's, which shares their process. */
 
-let onSwitch: ((isModel: boolean) => void) | undefined;
-let isInModel = false;
+/** `answer` is Lockstep's work on one member's answer. Over SSH, each arrives as an event of its own. */
+export type Worker = 'lockstep' | 'model' | 'answer';
 
-export function observeModelTime(listener: (isModel: boolean) => void): void {
-  onSwitch = listener;
+let onLeave: ((worker: Worker) => void) | undefined;
+let current: Worker = 'lockstep';
+
+export function observeModelTime(listener: (worker: Worker) => void): void {
+  onLeave = listener;
 }
 
-function runAs<T>(isModel: boolean, work: () => T): T {
-  if (onSwitch === undefined || isModel === isInModel) return work();
-  onSwitch((isInModel = isModel));
+function runAs<T>(worker: Worker, work: () => T): T {
+  const outer = current;
+  if (onLeave === undefined || worker === outer) return work();
+  onLeave(outer);
+  current = worker;
   try {
     return work();
   } finally {
-    onSwitch((isInModel = !isModel));
+    onLeave(worker);
+    current = outer;
   }
 }
 
 /** Only the synchronous part of `work` counts. */
-export const asModel = <T>(work: () => T): T => runAs(true, work);
-export const asLockstep = <T>(work: () => T): T => runAs(false, work);
+export const asModel = <T>(work: () => T): T => runAs('model', work);
+export const asAnswer = <T>(work: () => T): T => runAs('answer', work);

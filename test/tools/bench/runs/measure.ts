@@ -8,7 +8,7 @@ import { offerPackages } from '../../../../src/simulator/model/packages.ts';
 import { findScenario } from '../../../../src/simulator/scenarios.ts';
 import { UPDATES } from '../../../../src/simulator/update-scenarios.ts';
 import { openTeam } from '../../../simulator/fleet-team.ts';
-import { observeModelTime } from '../../../simulator/model-time.ts';
+import { observeModelTime, type Worker } from '../../../simulator/model-time.ts';
 import { APPROVALS, REQUESTS } from '../../../support/engine/procedure-lines.ts';
 
 const PACKAGES = 300;
@@ -28,15 +28,16 @@ function startMeter() {
   };
   const meter = { cpuMs: 0, stallMs: 0 };
   let [last, turnMs] = [read(), 0];
-  const count = (isLocksteps: boolean): void => {
-    const now = read();
-    if (isLocksteps) [meter.cpuMs, turnMs] = [meter.cpuMs + now.cpuMs - last.cpuMs, turnMs + now.ms - last.ms];
-    last = now;
+  const count = (worker: Worker): void => {
+    const [before, now] = [last, (last = read())];
+    if (worker !== 'model') meter.cpuMs += now.cpuMs - before.cpuMs;
+    if (worker === 'lockstep') turnMs += now.ms - before.ms;
+    meter.stallMs = Math.max(meter.stallMs, worker === 'answer' ? now.ms - before.ms : turnMs);
   };
   observeModelTime(count);
   const turn = (): void => {
-    count(true);
-    [meter.stallMs, turnMs] = [Math.max(meter.stallMs, turnMs), 0];
+    count('lockstep');
+    turnMs = 0;
     setImmediate(turn).unref();
   };
   turn();
