@@ -82,7 +82,11 @@ export function formMajority(members: readonly ClusterMember[]): boolean {
 
 /** Returns the leader according to the first of these members whose cluster list names one. */
 export function findLeaderName(...readers: readonly Pick<ClusterMember, 'facts'>[]): string | null {
-  return readers.flatMap(({ facts }) => facts?.clusterList ?? []).find(({ isLeader }) => isLeader)?.name ?? null;
+  for (const { facts } of readers) {
+    const leader = facts?.clusterList?.find(({ isLeader }) => isLeader);
+    if (leader !== undefined) return leader.name;
+  }
+  return null;
 }
 
 /** A cluster of up to this size has one voter, so its reboot is an outage that the approver accepts. */

@@ -1,4 +1,5 @@
 /** Joins a run's planned steps with their current records, and computes the run's progress through its stages. */
+import { groupBy } from '../common/group-by.ts';
 import type { PlanStage, PlanStep } from '../plan/step.ts';
 import type { Run, StepRecord, StepState } from './run.ts';
 import { getStepTraits } from '../plan/step-table.ts';
@@ -17,15 +18,26 @@ export interface RunStep extends PlanStep {
   readonly record: StepRecord;
 }
 
+/** The records change with each write, and are asked for many times in between. */
+const JOINED = new WeakMap<Run['steps'], { readonly plan: Run['plan']; readonly steps: readonly RunStep[] }>();
+const BY_STAGE = new WeakMap<Run['steps'], ReadonlyMap<string, readonly StepRecord[]>>();
+
 /** Lists the run's steps in plan order, without those that it has skipped. */
 export function listRunSteps(run: Run): readonly RunStep[] {
+  const known = JOINED.get(run.steps);
+  const steps = known?.plan === run.plan ? known.steps : joinSteps(run);
+  JOINED.set(run.steps, { plan: run.plan, steps });
+  return steps;
+}
+
+function joinSteps(run: Run): readonly RunStep[] {
   const records = new Map(run.steps.map((record) => [getStepKey(record), record]));
   return run.plan.stages.flatMap((stage) =>
     stage.steps.flatMap((step) => {
       const key = getStepKey(step);
       const record = records.get(key);
       if (record === undefined) throw new Error(`run ${run.id} has no record for step ${key}`);
-      return isSkipped(record) ? [] : [{ ...step, key, stage, record }];
+      return isSkipped(record) ? [] : [{ key, stage, record, ...step }];
     }),
   );
 }
@@ -89,8 +101,10 @@ export function getCurrentStageIndex(run: Run): number {
 }
 
 export function listStageRecords(run: Run, stage: PlanStage): readonly StepRecord[] {
-  const ids = new Set(stage.steps.map((step) => step.id));
-  return run.steps.filter((step) => ids.has(step.id));
+  const byId =
+    BY_STAGE.get(run.steps) ?? new Map(groupBy(run.steps, ({ id }) => id).map((same) => [same[0]?.id ?? '', same]));
+  BY_STAGE.set(run.steps, byId);
+  return [...new Set(stage.steps.map(({ id }) => id))].flatMap((id) => byId.get(id) ?? []);
 }
 
 export const STEP_STATES_WORST_FIRST = ['unknown', 'failed', 'started', 'pending', 'done'] as const;

@@ -84,10 +84,9 @@ function dropLeftovers(entries: readonly string[], known: ReadonlySet<string>, a
 /** The table does not tell a task from a session or a token, which may last for days, so only known types count. */
 function describeOperations(
   { types, oldest, hasLeftovers }: OperationRows,
-  version: string | null,
+  moves: readonly number[],
 ): Omit<InstanceRecords, 'member' | 'names' | 'stopped'> {
   const hasAny = (wanted: readonly number[]): boolean => types.some((type) => wanted.includes(type));
-  const moves = [...MIGRATIONS, ...listMemberOperations(version)];
   const tasks = [...moves, ...RECORD_CHANGES, ...POWER_CHANGES];
   const operationIds = oldest.filter(({ type }) => tasks.includes(type)).map(({ id }) => id);
   return {
@@ -148,10 +147,11 @@ export function parseInstanceRecords(
     const lines = contents.ok && member === api?.serverName ? splitLines(contents.value) : [];
     return parseVolumes(volumes.get(member) ?? [], new Set(lines));
   };
+  const moves = [...MIGRATIONS, ...listMemberOperations(version)];
   const records = [...readLists('instances', '/')].map(([member, names]) => ({
     member,
     names,
-    ...describeOperations(readRows(member), version),
+    ...describeOperations(readRows(member), moves),
     ...(stopped.has(member) && { stopped: stopped.get(member) ?? [] }),
     ...(overridden.get(member)?.[0] !== undefined && { overridden: overridden.get(member) ?? [] }),
     ...(volumes.has(member) && { splitVolumes: readVolumes(member) }),

@@ -33,10 +33,16 @@ export function getRebootSettings({ input }: PlannerContext): RebootSettings {
   return input.cluster.reboot ?? DEFAULT_REBOOT_SETTINGS;
 }
 
+/** A plan's guards, forecasts and effects all ask about the same hosts. */
+const ASSESSMENTS = new WeakMap<PlannerContext, Map<string, StopAssessment>>();
+
 /** `guardFates` refuses for instances that are left running, and names the way out. */
 export function assessHost(context: PlannerContext, member: MemberName, options: EvacuationOptions): StopAssessment {
   const stops = findStopScope(options);
-  const assessment = assessMemberStop(context, member, 'host', { stops, alwaysEvacuates: true });
+  const known = ASSESSMENTS.get(context) ?? new Map<string, StopAssessment>();
+  const key = `${member} ${stops}`;
+  const assessment = known.get(key) ?? assessMemberStop(context, member, 'host', { stops, alwaysEvacuates: true });
+  ASSESSMENTS.set(context, known.set(key, assessment));
   return { ...assessment, blockers: assessment.blockers.filter(({ kind }) => kind !== 'left-running') };
 }
 

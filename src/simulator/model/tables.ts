@@ -146,7 +146,16 @@ export function createLocalDatabase(
   };
 }
 
+/** Each member reads all rows several times per event. */
+const NODE_ROWS = new WeakMap<SqlDatabase, readonly SimulatedNodeRow[]>();
+
 export function listNodeRows(database: SqlDatabase): readonly SimulatedNodeRow[] {
+  const rows = NODE_ROWS.get(database) ?? readNodeRows(database);
+  NODE_ROWS.set(database, rows);
+  return rows;
+}
+
+function readNodeRows(database: SqlDatabase): readonly SimulatedNodeRow[] {
   return (database['nodes']?.rows ?? []).map((row) => ({
     id: Number(row['id']),
     name: String(row['name']),

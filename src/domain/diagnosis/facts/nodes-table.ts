@@ -24,7 +24,8 @@ export function listConflictingReads(
   chosen: ChosenNodesTable | null,
 ): readonly ChosenNodesTable[] {
   if (chosen === null) return [];
-  return listCandidates(observation).filter((one) => isLive(one) && serializeRows(one) !== serializeRows(chosen));
+  const rows = serializeRows(chosen);
+  return listCandidates(observation).filter((one) => isLive(one) && serializeRows(one) !== rows);
 }
 
 function listCandidates(observation: ClusterObservation): readonly ChosenNodesTable[] {

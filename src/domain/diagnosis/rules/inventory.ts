@@ -327,7 +327,7 @@ function isAddressUnrecorded(context: DiagnosisContext, memberContext: Reachable
   const reported = memberContext.facts.clusterAddress;
   const { rows } = context;
   if (reported === null || !isLive(rows) || memberContext.facts.clustered === false) return false;
-  return isTableUndisputed(context) && rows.rows.every((row) => row.address !== reported);
+  return rows.rows.every((row) => row.address !== reported) && isTableUndisputed(context);
 }
 
 function ownAddressEvidence(memberContext: ReachableMember): readonly Evidence[] {

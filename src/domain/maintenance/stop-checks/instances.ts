@@ -69,8 +69,9 @@ export function checkInstances(context: DiagnosisContext, input: StopGateInput):
   );
   const moved = instances.filter(({ fate }) => isMoved(fate));
   const touched = [...moved, ...instances.filter(({ isRunning }) => isRunning)];
+  const targets = new Map(moved.map((instance) => [instance, listTargets(instance, evacuation)]));
   const listArrivals = (member: MemberName): readonly MemberInstance[] =>
-    moved.filter((instance) => listTargets(instance, evacuation).includes(member));
+    moved.filter((instance) => targets.get(instance)?.includes(member));
   const needsEvacuation = !isEvacuated && (input.alwaysEvacuates === true || instances.some((one) => one.isRunning));
   return {
     fates: instances.map(({ project, name, fate }) => ({ project, name, fate })),
