@@ -1,4 +1,5 @@
 /** Plans the operations that stop hosts, for a cluster in a given state. */
+import { listCalledMembers } from '../../src/domain/plan/step.ts';
 import { requireMemberName } from '../../src/domain/common/ids.ts';
 import { ok } from '../../src/domain/common/result.ts';
 import type { MaintenanceFacts, MemberInstance } from '../../src/domain/observation/maintenance-facts.ts';
@@ -67,11 +68,9 @@ export function plan(line: string, state: State = {}): PlannerResult {
 export function listStages(result: PlannerResult): readonly string[] {
   if (result.kind === 'refusal') return listRefusalCodes(result);
   return result.plan.stages.map(({ steps, gate }) =>
-    [
-      steps[0].call.kind,
-      ...steps.map(({ member }) => member),
-      ...(gate === undefined ? [] : [`if ${gate.check}`]),
-    ].join(' '),
+    [steps[0].call.kind, ...steps.flatMap(listCalledMembers), ...(gate === undefined ? [] : [`if ${gate.check}`])].join(
+      ' ',
+    ),
   );
 }
 

@@ -195,6 +195,26 @@ export function runContract(get: () => Store): void {
     ).toContain('starts');
   });
 
+  test('reads the plan and the other steps of a running run only once', async () => {
+    await start(get());
+    const before = get().findRun(RUN_A);
+    await get().recordIntent(INTENT);
+    const after = await get().recordOutcome(aStepOutcome({}));
+    expect(after.plan).toBe(before.plan);
+    expect(after.steps[1]).toBe(before.steps[1]);
+    expect(before.steps[0].state).toBe('pending');
+  });
+
+  test('forgets a step that a failed transaction has written', async () => {
+    await start(get());
+    const failing = get().transaction((tx) => {
+      tx.recordIntent(INTENT);
+      throw new Error('failed');
+    });
+    await expect(failing).rejects.toThrow('failed');
+    expect(get().findRun(RUN_A).steps[0].state).toBe('pending');
+  });
+
   test('stores the outcome of a step and clears it on a new intent', async () => {
     await start(get());
     await get().recordIntent(INTENT);
