@@ -110,7 +110,7 @@ export async function checkApprovals(deps: ApproverDeps, run: Run, scope: Approv
 function listApprovals({ store }: ApproverDeps, run: Run, scope: ApprovalScope): readonly StoredApproval[] {
   const original = run.approvals.map((record) => ({ record, key: META_KEYS.approver(run.id, record.by) }));
   if (run.startedAt === null) return scope === 'renewed' ? [] : original;
-  const entries = store.listTimeline({ run: run.id });
+  const entries = store.listTimeline({ run: run.id, ...(scope !== 'renewed' && { kind: 'approval-given' }) });
   const first = scope === 'renewed' ? entries.findLastIndex(voidsRenewals) + 1 : 0;
   const renewals = entries.slice(first).flatMap(({ says, actor, happenedAt: at }): readonly StoredApproval[] => {
     const renewal = says?.find((one) => one.code === 'reapproved');

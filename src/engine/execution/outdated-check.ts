@@ -18,9 +18,8 @@ export function findOutdatedCheck({ deps }: RunContext, run: Run, step: Step): R
   if (check === undefined || check.record.takenBy !== undefined) return null;
   if (deps.clock.nowMs() - (check.record.endedAt ?? 0) > MAX_AGE_MS) return check;
   // The timeline's order holds even if the clock was set back.
-  const entries = deps.store.listTimeline({ run: run.id });
-  const sentIndex = entries.findLastIndex(({ says }) =>
-    says?.some((one) => one.code === 'step-sent' && one.id === check.id),
-  );
-  return entries.slice(sentIndex).some(({ kind }) => kind === 'run-paused') ? check : null;
+  const [pause] = deps.store.listTimeline({ run: run.id, kind: 'run-paused', limit: 1 });
+  if (pause === undefined) return null;
+  const since = deps.store.listTimeline({ run: run.id, kind: 'step-started', after: pause.sequence });
+  return since.some(({ says }) => says?.some((one) => one.code === 'step-sent' && one.id === check.id)) ? null : check;
 }
