@@ -7,19 +7,24 @@ import { StoreError, type Store } from '../../src/ports/store.ts';
 import { createEngineFixture, type EngineFixture } from '../support/engine/engine-fixture.ts';
 import { RUN } from '../support/decisions/planning.ts';
 import { formatExplanation } from '../support/engine/explanation.ts';
-import { interceptWrites } from '../support/sqlite/intercept-writes.ts';
+import { interceptWrites, withTransaction } from '../support/sqlite/intercept-writes.ts';
 
 /**
  * Returns a store that rejects all writes for `forMs` of fake time, starting with the outcome of the first backup step.
  */
 function createFailingStore(fixture: EngineFixture, code: 'data-busy' | 'data-full', forMs: number): Store {
   let since: number | null = null;
-  return interceptWrites(fixture.store, (name, _args, write) => {
+  const failure = new StoreError({ code, text: 'Held.', next: 'Wait.' });
+  const store = interceptWrites(fixture.store, (name, _args, write) => {
     const now = fixture.time.clock.nowMs();
     if (name === 'recordOutcome') since ??= now;
-    if (since !== null && now - since < forMs) throw new StoreError({ code, text: 'Held.', next: 'Wait.' });
+    if (since !== null && now - since < forMs) throw new Error('rolled back', { cause: failure });
     return write();
   });
+  // Inside the transaction, the failure itself would start the store's own wait for a lock, which takes real time.
+  return withTransaction(store, (work) =>
+    store.transaction(work).catch((error) => Promise.reject(error.cause ?? error)),
+  );
 }
 
 describe.each(['data-busy', 'data-full'] as const)('when the store fails with %s', (code) => {

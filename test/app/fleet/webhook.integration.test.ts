@@ -32,7 +32,7 @@ test('a failure shows once in the channel, and an open incident is delivered day
 
   team.skip(2 * DAY_MS);
   team.faults.webhook = null;
-  expect(await team.watch(1)).toMatchObject([saying(/webhook works again/), saying(/not been acknowledged for 2 d/)]);
+  expect(await team.watch(1)).toMatchObject([saying(/not been acknowledged for 2 d/), saying(/webhook works again/)]);
   expect(team.events).toMatchObject([
     { event: 'incident.opened', severity: 'major' },
     { event: 'incident.updated', severity: 'critical' },

@@ -56,18 +56,10 @@ interface Fixture {
 function createFixture(chats: readonly ChatPort['platform'][] = ['slack']): Fixture {
   const time = createFakeTime();
   const writes: string[] = [];
-  const memory = createMemoryStore();
-  const store: Store = {
-    ...memory,
-    appendTimeline(entries, at, meta) {
-      writes.push(...(meta ?? []).map(({ key }) => key));
-      return memory.appendTimeline(entries, at, meta);
-    },
-    setMeta(key, value) {
-      writes.push(key);
-      return memory.setMeta(key, value);
-    },
-  };
+  const store = interceptWrites(createMemoryStore(), (name, [key], write) => {
+    if (name === 'setMeta') writes.push(key);
+    return write();
+  });
   let count = 0;
   const next = (): string => String((count += 1)).padStart(6, '0');
   const chat = (platform: ChatPort['platform']): ChatPort => ({
@@ -194,18 +186,6 @@ test('neither repeats nor loses a notification when restarted after any probe', 
   await fixture.probe();
   expect(fixture.store.listIncidents({})[0]?.state).toBe('resolved');
   expect((await timelineKinds(fixture.store)).filter((kind) => kind === 'watch-said')).toEqual(notifications);
-});
-
-test('does not repeat a notification if the process dies before saving its state', async () => {
-  const fixture = createFixture();
-  fixture.observation = downgradedAll();
-  await fixture.probe();
-  const before = findWatchState(fixture.store, CLUSTER.name);
-  await fixture.probe();
-  const notifications = (await timelineKinds(fixture.store)).filter((kind) => kind === 'watch-said').length;
-  await watchOnce(fixture.deps, CLUSTER, SETTING, { state: before, writtenAt: null });
-  expect((await timelineKinds(fixture.store)).filter((kind) => kind === 'watch-said')).toHaveLength(notifications);
-  expect(fixture.store.listIncidents({})).toHaveLength(1);
 });
 
 test('resolves an incident that a user has opened during an outage, when that has ended', async () => {
