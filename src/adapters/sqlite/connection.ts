@@ -36,7 +36,7 @@ export interface Connection {
   /** Runs `work` without a transaction. Errors are wrapped as in `commit`. */
   read<T>(work: () => T): T;
   /**
-   * The plans and steps of running runs, which would otherwise be parsed again after each step. It is empty after a
+   * The plans and steps of open runs, which would otherwise be parsed again after each step. It is empty after a
    * rollback, and after another connection has written.
    */
   getRunCache(): Map<RunId, RunBody>;

@@ -7,7 +7,14 @@ import type { ClusterName, IncidentId, MemberName, RunId } from '../../domain/co
 import type { RunEvent } from '../../domain/timeline/event-payloads.ts';
 import type { StepNote } from '../../domain/timeline/run-details.ts';
 import type { CompiledStep } from '../../domain/plan/step.ts';
-import type { ApprovalRecord, Run, RunState, StepRecord, StepState } from '../../domain/run/run.ts';
+import {
+  type ApprovalRecord,
+  isEnded,
+  type Run,
+  type RunState,
+  type StepRecord,
+  type StepState,
+} from '../../domain/run/run.ts';
 import type { Connection, RunBody } from './connection.ts';
 import { parsePlan, serializePlan } from './plan-text.ts';
 
@@ -142,7 +149,7 @@ export function insertApproval(connection: Connection, run: RunId, record: Appro
   );
 }
 
-/** Every write to a step must call this, or later reads of a running run would miss it. */
+/** Every write to a step must call this, or later reads of an open run would miss it. */
 export function reloadStep(connection: Connection, run: RunId, id: string, member: MemberName): void {
   const cache = connection.getRunCache();
   const body = cache.get(run);
@@ -166,8 +173,8 @@ function readRunBody(connection: Connection, id: RunId): RunBody {
 function toRun(connection: Connection, row: RunRow): Run {
   const cache = connection.getRunCache();
   const body = cache.get(row.id) ?? readRunBody(connection, row.id);
-  if (row.state === 'running') cache.set(row.id, body);
-  else cache.delete(row.id);
+  if (isEnded(row.state)) cache.delete(row.id);
+  else cache.set(row.id, body);
   const approvals = connection.select<ApprovalRow>('SELECT * FROM approval WHERE run = ? ORDER BY ordinal').all(row.id);
   return {
     id: row.id,

@@ -137,8 +137,9 @@ export function listTargets(instance: MemberInstance, { workload, targets, rules
   const group = rules.has('obeysInstanceGroup') ? instance.group : null;
   const limits = rules.has('obeysProjectGroups') ? instance : { ...instance, allowedGroups: null };
   const takesGroup = group !== null && rules.has('obeysGroupScheduler');
+  const available = new Set(targets);
   return workload.members
-    .filter(({ name, groups }) => targets.includes(name) && (group === null || groups.includes(group)))
+    .filter(({ name, groups }) => available.has(name) && (group === null || groups.includes(group)))
     .filter((one) => canHost(takesGroup && one.scheduler === 'group' ? { ...one, scheduler: 'all' } : one, limits))
     .map(({ name }) => name);
 }

@@ -2,6 +2,7 @@
  * Parses the LXD API responses in a probe's output: readiness, `/1.0` and the cluster member list. A response comes
  * either in LXD's JSON envelope (from curl) or without it (from `lxc query`).
  */
+import { memoizeLast } from '../../domain/common/memoize-last.ts';
 import type {
   ApiFacts,
   ClusterListEntry,
@@ -104,11 +105,14 @@ function toClusterListEntry(value: unknown): ClusterListEntry | null {
   return { name, url, status, ...(isLeaderRole ? { isLeader: true } : {}) };
 }
 
+const parseSharedList = memoizeLast((text: string): Parsed<readonly ClusterListEntry[]> => {
+  const list = parseMetadata(text);
+  if (!Array.isArray(list) || list.length > MAX_MEMBERS) return unparsable('members', text);
+  const entries = list.map(toClusterListEntry).filter((entry) => entry !== null);
+  return entries.length === list.length ? ok(entries) : unparsable('members', text);
+});
+
 export function parseClusterList(parts: ProbeParts): Parsed<readonly ClusterListEntry[]> {
   const text = getResponseBody(parts, 'members');
-  if (!text.ok) return text;
-  const list = parseMetadata(text.value);
-  if (!Array.isArray(list) || list.length > MAX_MEMBERS) return unparsable('members', text.value);
-  const entries = list.map(toClusterListEntry).filter((entry) => entry !== null);
-  return entries.length === list.length ? ok(entries) : unparsable('members', text.value);
+  return text.ok ? parseSharedList(text.value) : text;
 }

@@ -2,6 +2,7 @@
  * Parses the list of instances that LXD will start automatically, read from the live database or from the copy on disk.
  * The query always returns one row of empty cells, which distinguishes "no instances to start" from "nothing was read".
  */
+import { memoizeLast } from '../../domain/common/memoize-last.ts';
 import type { AutostartFacts } from '../../domain/observation/observation.ts';
 import { clipText, decodeText } from './bytes.ts';
 import type { ProbeParts } from './part.ts';
@@ -12,9 +13,12 @@ export const MAX_AUTOSTART_INSTANCES = 300;
 
 const COLUMNS = 'member,project,name';
 
+const parseSharedTables = memoizeLast(parseSqlJson);
+const toSharedFacts = memoizeLast(toAutostartFacts);
+
 function findAutostartTable(parts: ProbeParts): ResultTable | null {
   const json = parts.get('autostart');
-  if (json !== undefined) return parseSqlJson(decodeText(json.bytes))?.[0] ?? null;
+  if (json !== undefined) return parseSharedTables(decodeText(json.bytes))?.[0] ?? null;
   const boxes = parts.get('autostart-text');
   if (boxes !== undefined) return boxes.code === 0 ? (parseAsciiTables(decodeText(boxes.bytes))?.[0] ?? null) : null;
   const disk = parts.get('disk-autostart');
@@ -22,7 +26,10 @@ function findAutostartTable(parts: ProbeParts): ResultTable | null {
 }
 
 export function parseAutostart(parts: ProbeParts): AutostartFacts | null {
-  const table = findAutostartTable(parts);
+  return toSharedFacts(findAutostartTable(parts));
+}
+
+function toAutostartFacts(table: ResultTable | null): AutostartFacts | null {
   if (table === null || table.columns.join() !== COLUMNS || table.rows.length === 0) return null;
   const rows = table.rows
     .map(([member, project, name]) => ({

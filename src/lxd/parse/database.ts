@@ -9,6 +9,7 @@ import { parseConfigTable, parseNodesTable, parseRaftTable, toClusterSettings, p
 import { failedPart, getPartText, type ProbeParts } from './part.ts';
 import { parseCsv, parseAsciiTables, parseSqlJson, type ResultTable } from './tables.ts';
 import { PROBE_READ_ERRORS } from '../../messages/probe-errors.ts';
+import { memoizeLast } from '../../domain/common/memoize-last.ts';
 import { normalizeAddress } from '../../domain/observation/cluster-address.ts';
 import { parsePackaging } from './packaging.ts';
 
@@ -22,9 +23,12 @@ export interface DatabaseFacts {
   readonly failed: readonly FailedPart[];
 }
 
+const parseSharedTables = memoizeLast(parseSqlJson);
+const parseSharedNodes = memoizeLast(parseNodesTable);
+
 function parseLiveTables(parts: ProbeParts, name: 'global' | 'local'): readonly ResultTable[] | null {
   const json = parts.get(name);
-  if (json !== undefined) return parseSqlJson(decodeText(json.bytes));
+  if (json !== undefined) return (name === 'global' ? parseSharedTables : parseSqlJson)(decodeText(json.bytes));
   const boxes = parts.get(`${name}-text`);
   return boxes === undefined || boxes.code !== 0 ? null : parseAsciiTables(decodeText(boxes.bytes));
 }
@@ -79,7 +83,7 @@ function parseDiskNodes(parts: ProbeParts): Pick<DatabaseFacts, 'nodes' | 'setti
 
 function parseGlobalDatabase(parts: ProbeParts, at: number): Pick<DatabaseFacts, 'nodes' | 'settings' | 'failed'> {
   const [nodes, schema, settings] = parseLiveTables(parts, 'global') ?? [];
-  const rows = nodes === undefined ? null : parseNodesTable(nodes, parsePackaging(parts));
+  const rows = nodes === undefined ? null : parseSharedNodes(nodes, parsePackaging(parts));
   if (rows === null) return parseDiskNodes(parts);
   return {
     nodes: { source: 'live', at, rows, databaseSchema: parseSchemaVersion(schema) },

@@ -1,10 +1,11 @@
 /** Parses where the cluster database records its instances, and which members are changing that. */
 import { isRecord, parseJson } from '../../domain/common/json.ts';
+import { memoizeLast } from '../../domain/common/memoize-last.ts';
 import { isAtLeast } from '../../domain/observation/release.ts';
 import { splitLines } from './bytes.ts';
 import { failedPart, getPartText, type ProbeParts } from './part.ts';
 import type { ApiFacts, FailedPart, InstanceRecords, InstanceVolume } from '../../domain/observation/observation.ts';
-import { parseAsciiTables, parseSqlJson } from './tables.ts';
+import { parseAsciiTables, parseSqlJson, type ResultTable } from './tables.ts';
 
 const MAX_INSTANCES = 20_000;
 
@@ -110,6 +111,50 @@ function parseVolumes(entries: readonly string[], contents: ReadonlySet<string>)
   });
 }
 
+/** One member's rows of the query, by their kind. */
+type MemberLists = ReadonlyMap<string, string>;
+
+function readList(lists: MemberLists | undefined, kind: string, separator: string): readonly string[] {
+  return (lists?.get(kind) ?? '').split(separator).filter((item) => item !== '');
+}
+
+/** Only the member itself knows its leftover operations and the contents of its volumes. */
+interface OwnReadings {
+  readonly rows: OperationRows | null;
+  readonly volumes: readonly string[];
+}
+
+function toRecords(member: string, lists: MemberLists, version: string | null, own?: OwnReadings): InstanceRecords {
+  const rows = own?.rows ?? {
+    types: readList(lists, 'operations', ',').map(Number),
+    oldest: parseOldest(readList(lists, 'oldest', ',')),
+  };
+  const overridden = readList(lists, 'overridden', '/');
+  return {
+    member,
+    names: readList(lists, 'instances', '/'),
+    ...describeOperations(rows, [...MIGRATIONS, ...listMemberOperations(version)]),
+    ...(lists.has('stopped') && { stopped: readList(lists, 'stopped', '/') }),
+    ...(overridden.length > 0 && { overridden }),
+    ...(lists.has('volumes') && { splitVolumes: parseVolumes(readList(lists, 'volumes', ' '), new Set(own?.volumes)) }),
+  };
+}
+
+function groupLists({ rows }: ResultTable): ReadonlyMap<string, MemberLists> {
+  const members = rows.filter(([kind]) => kind === 'instances').map(([, member]) => String(member));
+  const lists = new Map(members.map((member) => [member, new Map<string, string>()]));
+  for (const [kind, member, list] of rows) lists.get(String(member))?.set(String(kind), String(list ?? ''));
+  return lists;
+}
+
+const parseSharedRecords = memoizeLast((text: string, parseTables: typeof parseSqlJson, version: string | null) => {
+  const [table] = parseTables(text) ?? [];
+  if (table?.columns.join() !== 'kind,member,list') return null;
+  const lists = groupLists(table);
+  const records = [...lists].map(([member, own]) => toRecords(member, own, version));
+  return records.reduce((sum, { names }) => sum + names.length, 0) > MAX_INSTANCES ? null : { lists, records };
+});
+
 /** Returns null if the records were not read in full. `api` is the answer of the daemon that read them. */
 export function parseInstanceRecords(
   parts: ProbeParts,
@@ -117,44 +162,17 @@ export function parseInstanceRecords(
   api: ApiFacts | null,
 ): readonly InstanceRecords[] | null {
   const text = getPartText(parts, parts.has('records') ? 'records' : 'records-text');
-  const [table] = (text.ok && (parts.has('records') ? parseSqlJson : parseAsciiTables)(text.value)) || [];
-  if (table?.columns.join() !== 'kind,member,list') return null;
-  const readLists = (kind: string, separator: string): ReadonlyMap<string, readonly string[]> =>
-    new Map(
-      table.rows
-        .filter((row) => row[0] === kind)
-        .map(([, member, list]) => [
-          String(member),
-          String(list ?? '')
-            .split(separator)
-            .filter((item) => item !== ''),
-        ]),
-    );
-  const operations = readLists('operations', ',');
-  const stopped = readLists('stopped', '/');
-  const overridden = readLists('overridden', '/');
-  const oldest = readLists('oldest', ',');
-  const known = parseKnownIds(parts, version);
-  const ownEntries = readLists('unfinished', ',').get(api?.serverName ?? '') ?? [];
-  const ownRows = known === null || api === null ? null : dropLeftovers(ownEntries, known, api);
-  const readRows = (member: string): OperationRows => {
-    if (member === api?.serverName && ownRows !== null) return ownRows;
-    return { types: operations.get(member)?.map(Number) ?? [], oldest: parseOldest(oldest.get(member) ?? []) };
+  const parseTables = parts.has('records') ? parseSqlJson : parseAsciiTables;
+  const shared = text.ok ? parseSharedRecords(text.value, parseTables, version) : null;
+  if (shared === null) return null;
+  const lists = shared.lists.get(api?.serverName ?? '');
+  if (api === null || lists === undefined) return shared.records;
+  const [known, contents] = [parseKnownIds(parts, version), getPartText(parts, 'volumes')];
+  const own = {
+    rows: known === null ? null : dropLeftovers(readList(lists, 'unfinished', ','), known, api),
+    volumes: contents.ok ? splitLines(contents.value) : [],
   };
-  const volumes = readLists('volumes', ' ');
-  const contents = getPartText(parts, 'volumes');
-  const readVolumes = (member: string): readonly InstanceVolume[] => {
-    const lines = contents.ok && member === api?.serverName ? splitLines(contents.value) : [];
-    return parseVolumes(volumes.get(member) ?? [], new Set(lines));
-  };
-  const moves = [...MIGRATIONS, ...listMemberOperations(version)];
-  const records = [...readLists('instances', '/')].map(([member, names]) => ({
-    member,
-    names,
-    ...describeOperations(readRows(member), moves),
-    ...(stopped.has(member) && { stopped: stopped.get(member) ?? [] }),
-    ...(overridden.get(member)?.[0] !== undefined && { overridden: overridden.get(member) ?? [] }),
-    ...(volumes.has(member) && { splitVolumes: readVolumes(member) }),
-  }));
-  return records.reduce((sum, { names }) => sum + names.length, 0) > MAX_INSTANCES ? null : records;
+  return shared.records.map((records) =>
+    records.member === api.serverName ? toRecords(records.member, lists, version, own) : records,
+  );
 }

@@ -2,6 +2,9 @@
  * Converts a probe's output into the facts of one member. The output has one named part per command. This file decides
  * which part supplies which fact and reconciles parts that overlap; the other files in this folder parse the individual
  * formats. It never throws: a fact that could not be read is null, and `failedParts` records the reason.
+ *
+ * Each member reports on all others, and usually in the same words. The parsers of these parts are named `parseShared…`,
+ * and reuse their last result, so that a probe's cost does not grow with the square of the members.
  */
 import {
   isSupported,

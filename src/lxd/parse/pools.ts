@@ -1,5 +1,6 @@
 /** Parses the probe's parts about the member's local storage pools. `member/probe/pools.sh` describes their format. */
 import { isRecord, parseJson } from '../../domain/common/json.ts';
+import { memoizeLast } from '../../domain/common/memoize-last.ts';
 import { LOCAL_DRIVERS } from '../../domain/observation/daemon-rules.ts';
 import type { ResourceFacts } from '../../domain/observation/observation.ts';
 import type {
@@ -21,6 +22,8 @@ const BTRFS_TYPE = '9123683e';
 const SECTOR_BYTES = 512;
 const METADATA_BLOCK_BYTES = 4096;
 
+const parseSharedTables = memoizeLast(parseSqlJson);
+
 type PoolRecord = Pick<LocalPool, 'instances' | 'instanceCount' | 'device' | 'thinPool'>;
 
 /**
@@ -34,7 +37,7 @@ export function parseLocalPools(
 ): readonly LocalPool[] | null {
   if (!parts.has('pools')) return null;
   const [listed, measured] = [getPartText(parts, 'pools'), getPartText(parts, 'pool-space')];
-  const rows = listed.ok ? parseSqlJson(listed.value)?.[0]?.rows : undefined;
+  const rows = listed.ok ? parseSharedTables(listed.value)?.[0]?.rows : undefined;
   if (rows === undefined) return listUnmeasured(known);
   const readings = groupReadings(measured.ok ? splitLines(measured.value) : []);
   const ownRows = new Map(rows.filter(([, owner]) => owner === member).map((row) => [row[0], row]));

@@ -4,11 +4,14 @@
  * instead, and resolves it once the pool or network works.
  */
 import { isRecord, parseJson } from '../../domain/common/json.ts';
+import { memoizeLast } from '../../domain/common/memoize-last.ts';
 import { ok } from '../../domain/common/result.ts';
 import type { LxdWarning, ResourceFacts } from '../../domain/observation/observation.ts';
 import { clipText, parseCount } from './bytes.ts';
 import { getPartText, unparsable, type Parsed, type ProbeParts } from './part.ts';
 import { parseAsciiTables, parseSqlJson, type Cell } from './tables.ts';
+
+const parseSharedTables = memoizeLast(parseSqlJson);
 
 export interface MemberResources {
   readonly warnings: readonly LxdWarning[];
@@ -109,7 +112,7 @@ export function parseResources(parts: ProbeParts, member: string | null): Parsed
   if (!parts.has(name)) return ok(undefined);
   const text = getPartText(parts, name, [0, 1]);
   if (!text.ok) return text;
-  const [table] = (name === 'resources' ? parseSqlJson(text.value) : parseAsciiTables(text.value)) ?? [];
+  const [table] = (name === 'resources' ? parseSharedTables(text.value) : parseAsciiTables(text.value)) ?? [];
   if (table === undefined && /no such table: warnings/.test(text.value)) return ok(undefined);
   if (table?.columns.join() !== COLUMNS.join() || member === null) return unparsable(name, findErrorText(text.value));
   const rows = table.rows.map(toRow).filter((row) => row.member === '' || row.member === member);

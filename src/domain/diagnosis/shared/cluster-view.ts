@@ -51,14 +51,17 @@ export function getClusterView(context: DiagnosisContext): ClusterView {
 }
 
 function buildClusterView({ members, reached }: DiagnosisContext): ClusterView {
-  const states = new Map<string, LinkState>();
+  const states = new Map<MemberName, ReadonlyMap<MemberName, LinkState>>();
+  const reachedByName = new Map(reached.map((node) => [node.member, node]));
   const brokenLinks: BrokenLink[] = [];
   const doubtfulLinks: [ReachableMember, ReachableMember][] = [];
   for (const from of reached) {
+    const outgoing = new Map<MemberName, LinkState>();
+    states.set(from.member, outgoing);
     for (const peer of members) {
-      const to = reached.find(({ member }) => member === peer.member);
+      const to = reachedByName.get(peer.member);
       const link = to === undefined ? measureLink(from, peer, reached) : assessLink(from, to, reached);
-      states.set(`${from.member} ${peer.member}`, typeof link === 'string' ? link : 'broken');
+      outgoing.set(peer.member, typeof link === 'string' ? link : 'broken');
       if (to === undefined) continue;
       if (typeof link !== 'string') brokenLinks.push({ ...link, from, to });
       if (link === 'untested' && from !== to && UNANSWERED.has(findLinkTest(from, to).result))
@@ -71,7 +74,7 @@ function buildClusterView({ members, reached }: DiagnosisContext): ClusterView {
     leader: findLeaderName(...serving),
     brokenLinks,
     doubtfulLinks,
-    getLinkState: (from, to) => states.get(`${from} ${to}`) ?? 'untested',
+    getLinkState: (from, to) => states.get(from)?.get(to) ?? 'untested',
   };
 }
 

@@ -68,9 +68,8 @@ export function listPossibleTargets(
   evacuation: EvacuationContext,
   moved: readonly MemberInstance[],
 ): readonly string[] {
-  return evacuation.targets.filter((name) =>
-    moved.some((instance) => listTargets(instance, evacuation).includes(name)),
-  );
+  const possible = new Set(moved.flatMap((instance) => listTargets(instance, evacuation)));
+  return evacuation.targets.filter((name) => possible.has(name));
 }
 
 /** A member that answers heartbeats is a target, even if it has no database or no link with the source. */
