@@ -54,6 +54,8 @@ export async function benchRecovery(rounds: number): Promise<boolean> {
 
 const CARD_DELAY = 'all ready to "LXD is back"';
 const OURS_READY = 'patch-in-place: approval to all ready';
+/** The wait for the daemons' next start and election, which would remain if Lockstep took no time. */
+const DAEMONS_READY = 'patch to all ready';
 const SCRIPT_READY = 'by script: start to all ready';
 
 type Times = readonly (readonly [name: string, ms: number])[];
@@ -97,7 +99,7 @@ async function measurePatchInPlace(lab: Lab, delayMs: number): Promise<Times> {
     ['overhead', before + end],
     [OURS_READY, readyAt - done.approvedAt],
     ['tar', tarMs],
-    ['patch to all ready', readyAt - patchedAt],
+    [DAEMONS_READY, readyAt - patchedAt],
     ['wait: heartbeats', Math.max(0, ruleAt - onlineAt)],
     ['approval to final card', done.shownAt - done.approvedAt],
   ];
@@ -157,7 +159,7 @@ function report(rounds: readonly Times[]): boolean {
     'approval to patch, excluding tar',
     'verifiable to final card',
   ];
-  const informational = ['tar', 'patch to all ready', 'wait: heartbeats', 'approval to final card'];
+  const informational = ['tar', DAEMONS_READY, 'wait: heartbeats', 'approval to final card'];
   const stages = [...new Set(times.map(([name]) => name))].filter(
     (name) => /^(Lockstep|script): /.test(name) && !name.includes('first'),
   );
@@ -170,6 +172,7 @@ function report(rounds: readonly Times[]): boolean {
     'the whole recovery',
     ...[OURS_READY, SCRIPT_READY].map(line),
     ready.text,
+    formatRatio('LXD alone / script, until all are ready', series(DAEMONS_READY), series(SCRIPT_READY), null).text,
     `${line(CARD_DELAY)}   (at most ${MAX_CARD_DELAY_MS} ms)${isCardPrompt ? '' : '   OVER'}`,
     'stop-patch-start, members stopped',
     ...[ours, script].map(formatSeries),

@@ -1,4 +1,6 @@
-/** Runs one recovery through Lockstep, with a requester and an approver, and reads its timing from the timeline. */
+/** Runs one recovery through Lockstep, and reads its timing from the timeline. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import type { TimelineData } from '../../../../src/json/data.ts';
 import { newDirectory } from '../../../support/lab/cluster.ts';
 import {
@@ -34,12 +36,14 @@ export interface RecoveryResult {
 }
 
 /**
- * Plans and approves in one process, so that the SSH connections are already open at approval, as they are in a running
- * service.
+ * Plans and approves in one process, so that the SSH connections are open and the binaries are measured at approval, as
+ * they are in a running service. A console has one login, so the requester approves: `/as` would start a new process.
  */
 export async function recover(lab: Lab, strategy: string): Promise<RecoveryResult> {
-  const paths = { config: lab.configPath, data: newDirectory() };
-  const commands = [`recover lab --strategy ${strategy}`, '/as bob', 'approve'];
+  const paths = { config: join(newDirectory(), 'clusters.yaml'), data: newDirectory() };
+  const ownApproval = lab.clustersYaml.replace('allowRequester: false', 'allowRequester: true');
+  writeFileSync(paths.config, ownApproval.replace('approvers: [console:bob]', 'approvers: [console:alice]'));
+  const commands = [`recover lab --strategy ${strategy}`, 'approve'];
   const held = await holdConsole(
     { ...paths, as: 'alice', commands },
     { failpoint: 'after-intent', step: 'await-patch-consumed' },
