@@ -55,6 +55,7 @@ function addName(known: readonly string[] | undefined, name: string): readonly s
 }
 
 function listSeries(log: string, patterns: readonly LogMatcher[]): readonly LogSeries[] {
+  const messages = new Map<string, string>();
   const keys = new Map<string, string>();
   const series = new Map<string, Omit<LogSeries, 'last'> & { readonly line: string }>();
   for (const whole of splitLines(log).slice(-MAX_LINES).toReversed()) {
@@ -66,7 +67,8 @@ function listSeries(log: string, patterns: readonly LogMatcher[]): readonly LogS
     const general = problem
       .replaceAll(VARIABLE_PARTS, '#')
       .replaceAll(/[A-Za-z-]+/g, (word) => (word === ownName ? '#' : word));
-    const message = clipText(redactSecrets(general));
+    const message = messages.get(general) ?? clipText(redactSecrets(general));
+    messages.set(general, message);
     const key = keys.get(message) ?? patterns.find(({ pattern }) => pattern.test(line))?.id ?? message;
     keys.set(message, key);
     const later = series.get(key) ?? { key, count: 0, firstAt: at, lastAt: at, line };
@@ -106,7 +108,7 @@ function listCrashes(journal: string, patterns: readonly LogMatcher[]): readonly
   let cause: LogFact | null = null;
   for (const [index, whole] of lines.entries()) {
     const line = whole.slice(0, MAX_LINE_LENGTH);
-    const fact = parseLogLine(line, 'journal', causes, false).find(({ pattern }) => CRASH_CAUSES.has(pattern));
+    const [fact] = parseLogLine(line, 'journal', causes, false, (pattern) => CRASH_CAUSES.has(pattern));
     if (fact !== undefined) cause ??= withFrame(fact, lines, index);
     const isExit = SNAP_CRASH.test(line) || PACKAGE_CRASH.test(line);
     const exit = isExit && isReady ? toPlainFact(line, 'journal', extractLogMessage(line)) : null;

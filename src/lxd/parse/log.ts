@@ -49,11 +49,13 @@ const LAST_LINE = { id: 'last_line', severity: 'info', captures: [] };
 /** The severity of an error that LXD survives. Its text can quote a cause that would be fatal elsewhere. */
 const SURVIVED = 'degraded';
 
+/** `isWanted` is asked once for each match, before the redaction, which costs more than the matching. */
 export function parseLogLine(
   line: string,
   source: LogFact['source'],
   patterns: readonly LogMatcher[],
   isLast: boolean,
+  isWanted: (pattern: string) => boolean,
 ): readonly LogFact[] {
   const text = line.slice(0, MAX_LINE_LENGTH);
   const matches = patterns.flatMap(({ id, severity, pattern }) => {
@@ -65,7 +67,7 @@ export function parseLogLine(
     ...(survived.length > 0 ? survived : matches),
     ...(matches.length === 0 && looksLikeError(text, source) ? [UNKNOWN_ERROR] : []),
     ...(isLast && source === 'lxd.log' ? [LAST_LINE] : []),
-  ];
+  ].filter(({ id }) => isWanted(id));
   if (kinds.length === 0) return [];
   // Findings quote these lines to every viewer, and the timeline stores them.
   const shown = redactSecrets(text);
@@ -84,14 +86,16 @@ export function parseLogLine(
  */
 export function parseLog(text: string, source: LogFact['source'], patterns: readonly LogMatcher[]): readonly LogFact[] {
   const matchCounts = new Map<string, number>();
+  const isAmongNewest = (pattern: string): boolean => {
+    const count = matchCounts.get(pattern) ?? 0;
+    matchCounts.set(pattern, count + 1);
+    return count < MAX_MATCHES_PER_PATTERN;
+  };
   const newestFirst: LogFact[] = [];
   const lines = splitLines(text).slice(-MAX_LINES);
   for (let index = lines.length - 1; index >= 0; index -= 1) {
-    for (const fact of parseLogLine(lines[index] ?? '', source, patterns, index === lines.length - 1)) {
-      const count = matchCounts.get(fact.pattern) ?? 0;
-      matchCounts.set(fact.pattern, count + 1);
-      if (count < MAX_MATCHES_PER_PATTERN) newestFirst.push(withFrame(fact, lines, index));
-    }
+    const facts = parseLogLine(lines[index] ?? '', source, patterns, index === lines.length - 1, isAmongNewest);
+    newestFirst.push(...facts.map((fact) => withFrame(fact, lines, index)));
   }
   return newestFirst.reverse();
 }

@@ -312,6 +312,16 @@ describe('log lines', () => {
     });
   });
 
+  test('keeps the newest matches of a repeated line, and redacts each of them', () => {
+    const toLine = (attempt: number): string =>
+      `time="2026-11-23T04:24:05Z" msg="Dqlite: attempt ${attempt}: server 10.0.0.2:8443: no known leader" password=hunter2`;
+    const text = Array.from({ length: 100 }, (_, attempt) => toLine(attempt)).join('\n');
+    const facts = parseLog(text, 'lxd.log', logPatterns);
+    const attempts = facts.filter(({ pattern }) => pattern === 'dqlite_attempt').map(({ captures }) => captures[0]);
+    expect(attempts).toEqual(Array.from({ length: 12 }, (_, index) => String(88 + index)));
+    expect(JSON.stringify(facts)).not.toContain('hunter2');
+  });
+
   test('keeps captured groups and merges two sources in chronological order', () => {
     const log = parseLog(
       'time="2026-11-23T04:24:05Z" msg="Dqlite: attempt 3: server 10.0.0.2:8443: no known leader"',
