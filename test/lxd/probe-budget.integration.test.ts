@@ -217,4 +217,28 @@ describe.skipIf(process.platform !== 'linux')('the timeouts that a probe waits o
     expect(getDaemonPhase(facts)).toBe(phase);
     expect(facts).toMatchObject({ unit: { restartsLater: 7 }, connectivity: { peers: [{ result: 'connected' }] } });
   });
+
+  test.each([
+    ['a crash', '', 0, 'crash-looping'],
+    ['a reload', 'reload', 1, 'unknown'],
+  ])('on a daemon that is about to be restarted after %s', async (_, stateFile, expectedSeconds, phase) => {
+    const answers = {
+      'systemctl.show': 'LoadState=loaded\nActiveState=activating\nSubState=auto-restart\nNRestarts=7\n',
+    };
+    const root = createMemberFor({ answers, curl: PEER_STARTS });
+    root.put('var/snap/lxd/common/state', `${stateFile}\n`);
+    const { seconds, facts } = await probeInVirtualTime(root);
+    expect(seconds).toBe(expectedSeconds);
+    expect(getDaemonPhase(facts)).toBe(phase);
+    expect(facts).toMatchObject({ unit: { restartsLater: 7 }, connectivity: { peers: [{ result: 'connected' }] } });
+  });
+
+  test('on a starting daemon with an empty dump, whose second reading overlaps the connection tests', async () => {
+    const root = createMemberFor({ answers: NOT_READY, curl: PEER_HANGS });
+    root.put(`${LXD_DATABASE_DIR}/global/db.bin`, '');
+    const { seconds, facts } = await probeInVirtualTime(root);
+    expect(root.read('sleeps')).toContain(' 0.3\n');
+    expect(seconds).toBe(2);
+    expect(facts).toMatchObject(TESTED);
+  });
 });

@@ -37,7 +37,7 @@ PROBE_CLI_TIMEOUT_S=5
 # Returns as soon as a healthy member has answered. Otherwise it also samples systemd's restart counter again, reads the
 # journal, reads the tables from disk, and tests the connections to the other members.
 collect_daemon() {
-  active_state='' ready_code=000 restart_count='' state_changed_us=''
+  active_state='' sub_state='' ready_code=000 restart_count='' state_changed_us=''
   read_uptime
   first_sample_cs=$uptime_cs
   collect_units unit
@@ -46,6 +46,7 @@ collect_daemon() {
   while IFS='=' read -r key value && [ -n "$key" ]; do
     case $key in
       ActiveState) active_state=$value ;;
+      SubState) sub_state=$value ;;
       NRestarts) restart_count=$value ;;
       StateChangeTimestampMonotonic) state_changed_us=$value ;;
     esac
@@ -75,8 +76,11 @@ collect_daemon() {
       is_snap || capture_unlimited installed stat -c %Z "$DAEMON_BINARY"
     fi
     collect_journal &
-    # The subshell waits only for its own queries.
-    has_live_tables global || (collect_database_files)
+    if ! has_live_tables global; then
+      collect_database_files &
+      # The connection tests need only the local tables. Reading the global ones can take a second attempt.
+      has_live_tables local || wait $!
+    fi
     collect_connectivity
   fi
   wait
@@ -104,9 +108,11 @@ collect_api() {
   collect_api_with_cli
 }
 
-# Tests whether systemd has just restarted a starting daemon, and this start or the one before it has failed. That
-# already counts as a crash loop, so waiting for the restart counter to rise would only delay the repair.
+# Tests whether systemd is about to restart the daemon without a reload, or has just restarted a starting daemon, and this
+# start or the one before it has failed. Both already count as a crash loop, so waiting for the restart counter to rise
+# would only delay the repair.
 is_crash_loop_evident() {
+  case $sub_state in auto-restart*) [ "$(first_line "$COMMON_DIR/state")" = reload ] || return 0 ;; esac
   [ "$ready_code" = 503 ] && was_restarted_within 30 || return 1
   awk '/Failed (to start the|starting) daemon/ { has_failed = 1; restarts = 0 }
     /restart counter is at/ { restarts++ }
