@@ -52,7 +52,7 @@ const BENCHES: Readonly<Record<string, Bench>> = {
   fleet: { needs: [], run: async (rounds) => (await import('./fleet-bench.ts')).benchFleet(rounds ?? 20) },
   recovery: {
     needs: [ROOT, SSHD, LXD],
-    run: async (rounds) => (await import('./recovery-bench.ts')).benchRecovery(rounds ?? 9),
+    run: async (rounds) => (await import('./recovery-bench.ts')).benchRecovery(rounds ?? 15),
   },
   upgrade: {
     needs: [ROOT, SSHD, LXD],

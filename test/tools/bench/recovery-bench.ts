@@ -3,7 +3,7 @@
  *
  * For `patch-in-place` it measures Lockstep's overhead: the time from approval until the patch is on a member, plus the
  * time from the last member being ONLINE until the final card, minus the wait that verification requires. For
- * `stop-patch-start` it compares how long members are stopped with an equivalent shell script, in every third round
+ * `stop-patch-start` it compares how long members are stopped with an equivalent shell script, in every fifth round
  * and in the same lab. LXD's own recovery time is informational.
  */
 import { performance } from 'node:perf_hooks';
@@ -14,6 +14,7 @@ import { type Lab, startLab } from '../lab/lab.ts';
 import { computeRecoveryTimes } from './recovery/recovery-times.ts';
 import { recover, type RecoveryResult } from './recovery/lockstep.ts';
 import { readFileTimes, stopToStart, readUnitCalls } from './recovery/member-times.ts';
+import { repeatOutage } from './recovery/outage.ts';
 import { createOperator, type Operator } from './recovery/runbook.ts';
 import { raceWithAbort } from '../../../src/ports/abortable.ts';
 import { formatRatio, formatSeries, median, type Series } from './stats.ts';
@@ -63,12 +64,16 @@ type Times = readonly (readonly [name: string, ms: number])[];
 async function measure(lab: Lab, operator: Operator, rounds: number, onRound: (times: Times) => void): Promise<void> {
   for (let round = 1; round <= rounds; round += 1) {
     logProgress(`round ${round} of ${rounds}`);
+    await (round === 1 ? lab.scenario('downgraded-all') : repeatOutage(lab));
     const others = [() => measureRunbook(lab, operator)];
-    // Measuring this fallback strategy in every round would make the benchmark a third longer.
-    if (round % 3 === 1) others.unshift(() => measureStopPatchStart(lab));
+    // Measuring this fallback strategy in every round would make the benchmark half as long again.
+    if (round % 5 === 1) others.unshift(() => measureStopPatchStart(lab));
     const times = [...(await measurePatchInPlace(lab, (CYCLE_MS * (round - 1)) / rounds))];
     // Alternate the order, because the second candidate benefits from warm caches.
-    for (const measureNext of round % 2 === 1 ? others : others.toReversed()) times.push(...(await measureNext()));
+    for (const measureNext of round % 2 === 1 ? others : others.toReversed()) {
+      await repeatOutage(lab);
+      times.push(...(await measureNext()));
+    }
     for (const [name, ms] of times) logProgress(`  ${name} ${ms.toFixed(0)} ms`);
     onRound(times);
   }
@@ -79,7 +84,6 @@ async function measure(lab: Lab, operator: Operator, rounds: number, onRound: (t
  * rounds over one crash-loop cycle.
  */
 async function measurePatchInPlace(lab: Lab, delayMs: number): Promise<Times> {
-  await lab.scenario('downgraded-all');
   await sleep(delayMs);
   const done = await recover(lab, 'patch-in-place');
   const { markedAt, patchedAt, tarMs } = await readFileTimes(lab, done.run);
@@ -106,7 +110,6 @@ async function measurePatchInPlace(lab: Lab, delayMs: number): Promise<Times> {
 }
 
 async function measureStopPatchStart(lab: Lab): Promise<Times> {
-  await lab.scenario('downgraded-all');
   const begun = Date.now();
   const done = await recover(lab, 'stop-patch-start --instances keep');
   const stages = done.stages
@@ -116,7 +119,6 @@ async function measureStopPatchStart(lab: Lab): Promise<Times> {
 }
 
 async function measureRunbook(lab: Lab, operator: Operator): Promise<Times> {
-  await lab.scenario('downgraded-all');
   const begun = Date.now();
   const { begunAt, stages } = await operator.runbook();
   const watch = startSampler(lab);
