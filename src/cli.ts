@@ -18,8 +18,8 @@ async function loadQuery(name: QueryName): Promise<CliCommand> {
 }
 
 async function loadStart(): Promise<CliCommand> {
-  const { disableWasmOptimization, loadLean } = await import('./cli/shared/lean-loading.ts');
-  disableWasmOptimization();
+  const { loadLean, tuneForService } = await import('./cli/shared/lean-loading.ts');
+  tuneForService();
   return (await loadLean(() => import('./cli/service/start-command.ts'))).startCommand;
 }
 

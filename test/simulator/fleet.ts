@@ -139,7 +139,8 @@ function createMemberPorts(sites, { clock, sleep, advanceTo }) {
     },
     maintenance: {
       async read({ name }, members = sites[name].names, request?) {
-        const { world, member: find } = sites[name];
+        const { world, member: find, probeMs } = sites[name];
+        if (probeMs > 0) await sleep(probeMs);
         return members.map((member) =>
           request?.name === 'remove'
             ? { member, removal: asModel(() => readRemovalFacts(world, find(member), request.members[0])) }

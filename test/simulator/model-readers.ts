@@ -16,7 +16,7 @@ import type { SimulatedMember } from '../../src/simulator/model/types.ts';
 import { getGroup, listRecordedInstances, requireMember, type World } from '../../src/simulator/model/world.ts';
 import { sendApiRequest } from '../../src/simulator/tools/api.ts';
 import { DESCRIPTIONS } from '../../src/simulator/tools/evacuation-api.ts';
-import { asModel } from './model-time.ts';
+import { asAnswer, asModel } from './model-time.ts';
 import { evaluateShell } from '../support/member/probe.ts';
 import { createContext } from './model-probe.ts';
 import { listSiteChecks } from './model-site-checks.ts';
@@ -96,11 +96,8 @@ export function readMaintenanceFacts(world: World, member: SimulatedMember): Mai
     ),
     // The query is slow, and a restart does not use it.
     get workload() {
-      workload ??= parseWorkload(
-        asModel(() => readWorkloadResponse(world, member)),
-        member.name,
-        running,
-      );
+      const read = () => asModel(() => readWorkloadResponse(world, member));
+      workload ??= asAnswer(() => parseWorkload(read(), member.name, running));
       return workload;
     },
   };

@@ -1,5 +1,5 @@
 /**
- * Two settings of V8 that keep the service small. They are set here, because no `node` command line is common to all
+ * Settings of V8 that keep the service small. They are set here, because no `node` command line is common to all
  * ways of installing Lockstep.
  */
 import { setFlagsFromString } from 'node:v8';
@@ -19,7 +19,9 @@ export async function loadLean<T>(load: () => Promise<T>): Promise<T> {
   }
 }
 
-/** undici parses HTTP in WebAssembly. Optimizing that parser takes 30 MB, which the traffic of a chat bot never repays. */
-export function disableWasmOptimization(): void {
+export function tuneForService(): void {
+  // During a run on a large cluster, V8 would let the heap grow to four times the live data.
+  setFlagsFromString('--heap-growing-percent=50');
+  // undici parses HTTP in WebAssembly. Optimizing that parser takes 30 MB, which the traffic of a chat bot never repays.
   setFlagsFromString('--no-wasm-dynamic-tiering --no-wasm-tier-up');
 }

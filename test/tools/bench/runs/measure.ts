@@ -3,6 +3,7 @@
  * their time is left out. Parsing their probes is Lockstep's work, and counts.
  */
 import { openSync, readFileSync, readSync, writeFileSync } from 'node:fs';
+import { tuneForService } from '../../../../src/cli/shared/lean-loading.ts';
 import type { RunType } from '../../../../src/domain/common/operation-names.ts';
 import { offerPackages } from '../../../../src/simulator/model/packages.ts';
 import { findScenario } from '../../../../src/simulator/scenarios.ts';
@@ -117,6 +118,7 @@ async function measureRun(type: RunType, size: number, meter: Meter) {
   }
 }
 
+tuneForService();
 const [type, size] = process.argv.slice(2);
 process.stdout.write(JSON.stringify(await measureRun(type as RunType, Number(size), startMeter())));
 process.exit(0);
