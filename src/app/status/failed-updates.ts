@@ -67,7 +67,7 @@ export async function addFailedUpdates(
   const { open, failures } = await updateRecord(deps, observation);
   const inherited = upgradeAfter === undefined ? [] : loadHeldUpdates(deps, upgradeAfter, observation.endedAt);
   const failedUpdates = [...failures, ...inherited];
-  return { ...observation, ...(failedUpdates.length > 0 && { failedUpdates }), ...(open && { boots: open.boots }) };
+  return { ...observation, failedUpdates, ...(open && { boots: open.boots }) };
 }
 
 /** A probe precedes every start and every resumption, so each failed step is seen while it is the latest run's. */

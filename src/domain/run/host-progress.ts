@@ -1,5 +1,6 @@
 /** Derives from the step records where each member stands in an evacuation, a restore or a rolling reboot. */
 import { toProcessName } from '../cluster/instances.ts';
+import { indexBy } from '../common/group-by.ts';
 import { type MemberName, memberNames } from '../common/ids.ts';
 import type { InstanceFate } from '../maintenance/stop-results.ts';
 import type { StepKind } from '../plan/step-kinds.ts';
@@ -41,10 +42,11 @@ const CLUSTER_STEPS: ReadonlySet<StepKind> = new Set([
 /** Lists the hosts that the run may reboot, in the order of the plan. */
 export function listHostProgress(run: Run): readonly HostProgress[] {
   const steps = listRunSteps(run);
+  const turns = indexBy(steps, getSubject);
   const current = steps.find(({ record }) => record.state !== 'done');
   const hosts = run.plan.stages.flatMap((stage) => stage.steps).filter(({ call }) => call.kind === 'reboot');
   return hosts.map(({ member }) => {
-    const own = steps.filter((step) => getSubject(step) === member);
+    const own = turns.get(member) ?? [];
     const isDone = (kind: StepKind): boolean =>
       own.some(({ call, record }) => call.kind === kind && record.state === 'done');
     const isReverted = findReversion(run, member) !== undefined;

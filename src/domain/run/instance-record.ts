@@ -4,7 +4,7 @@
  *
  * Invariant: changes are only appended. If a later probe explains a stop differently, that is another change.
  */
-import { groupBy } from '../common/group-by.ts';
+import { indexBy } from '../common/group-by.ts';
 
 /**
  * - `step`: an evacuation, a restore or a rescue of this run.
@@ -51,7 +51,7 @@ export interface RunInstanceRecord {
 export type InstanceHistory = readonly RecordedChange[];
 
 export function groupHistories({ changes }: Pick<RunInstanceRecord, 'changes'>): ReadonlyMap<string, InstanceHistory> {
-  return new Map(groupBy(changes, ({ name }) => name).map((history) => [history[0]?.name ?? '', history]));
+  return indexBy(changes, ({ name }) => name);
 }
 
 export function beginsProcess({ kind }: RecordedChange): boolean {

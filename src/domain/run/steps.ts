@@ -1,5 +1,5 @@
 /** Joins a run's planned steps with their current records, and computes the run's progress through its stages. */
-import { groupBy } from '../common/group-by.ts';
+import { indexBy } from '../common/group-by.ts';
 import type { PlanStage, PlanStep } from '../plan/step.ts';
 import type { Run, StepRecord, StepState } from './run.ts';
 import { getStepTraits } from '../plan/step-table.ts';
@@ -101,8 +101,7 @@ export function getCurrentStageIndex(run: Run): number {
 }
 
 export function listStageRecords(run: Run, stage: PlanStage): readonly StepRecord[] {
-  const byId =
-    BY_STAGE.get(run.steps) ?? new Map(groupBy(run.steps, ({ id }) => id).map((same) => [same[0]?.id ?? '', same]));
+  const byId = BY_STAGE.get(run.steps) ?? indexBy(run.steps, ({ id }) => id);
   BY_STAGE.set(run.steps, byId);
   return [...new Set(stage.steps.map(({ id }) => id))].flatMap((id) => byId.get(id) ?? []);
 }

@@ -11,6 +11,7 @@ import type { Store } from '../../ports/store.ts';
 import type { StopBaseline } from '../../procedures/shared/next-stop.ts';
 import { requireMemberName } from '../../domain/common/ids.ts';
 import { parseJson } from '../../domain/common/json.ts';
+import { memoizeLast } from '../../domain/common/memoize-last.ts';
 
 export interface RunStart extends StartRecord {
   readonly baseline: Baseline;
@@ -23,6 +24,9 @@ export async function saveRunStart(store: Store, run: Run, start: RunStart): Pro
   await store.setMeta(META_KEYS.runStart(run.id), JSON.stringify(start));
 }
 
+/** Every step of a stage reads it at its gate. */
+const parseRunStart = memoizeLast((text: string) => RUN_START_SCHEMA.safeParse(parseJson(text)));
+
 /**
  * Loads the members' state as saved when the run started. Older Lockstep versions saved less or nothing. Their runs are
  * never verified, but are still shown and aborted.
@@ -31,7 +35,7 @@ export function loadRunStart(store: Store, run: Run): RunStart {
   const text = store.getMeta(META_KEYS.runStart(run.id));
   if (text === null)
     return { baseline: run.plan.baseline, heartbeats: {}, pids: {}, bootIds: {}, instances: [], stops: NO_STOPS };
-  const start = RUN_START_SCHEMA.safeParse(parseJson(text));
+  const start = parseRunStart(text);
   if (!start.success) throw new Error(`saved start state of run ${run.id} is corrupt`, { cause: start.error });
   return start.data;
 }

@@ -68,18 +68,29 @@ type GateResult =
   | ClosedGate
   | SkippedGate;
 
-const PROBES_IN_PROGRESS = new WeakMap<RunContext, Promise<RunSnapshot>>();
+interface GateProbe {
+  readonly snapshot: RunSnapshot;
+  readonly record: RunInstanceRecord;
+}
+
+const PROBES_IN_PROGRESS = new WeakMap<RunContext, Promise<GateProbe>>();
 
 /**
  * The parallel steps of a stage share one probe. A member runs one command at a time, so with a probe for each, the first
  * step would wait behind the other steps' probes until it is too late to send it.
  */
-function joinProbe(context: RunContext, run: Run, { stage }: Step): Promise<RunSnapshot> {
+function joinProbe(context: RunContext, run: Run, step: Step): Promise<GateProbe> {
   const probe =
     PROBES_IN_PROGRESS.get(context) ??
-    reprobeForPlan(context, run, stage.gate).finally(() => PROBES_IN_PROGRESS.delete(context));
+    probeForGate(context, run, step).finally(() => PROBES_IN_PROGRESS.delete(context));
   PROBES_IN_PROGRESS.set(context, probe);
   return probe;
+}
+
+async function probeForGate(context: RunContext, run: Run, { stage }: Step): Promise<GateProbe> {
+  const snapshot = await reprobeForPlan(context, run, stage.gate);
+  const record = await updateInstanceRecord(context.deps.store, context.journal.read(), snapshot.observation);
+  return { snapshot, record };
 }
 
 /**
@@ -97,8 +108,7 @@ export async function awaitGate(context: RunContext, run: Run, step: Step): Prom
   let closedAt: number | undefined;
   let faultySince: number | undefined;
   for (;;) {
-    const snapshot = await joinProbe(context, run, step);
-    const record = await updateInstanceRecord(deps.store, journal.read(), snapshot.observation);
+    const { snapshot, record } = await joinProbe(context, run, step);
     const now = deps.clock.monotonicMs();
     if (draining.aborted || journal.read().abortRequestedBy !== null) return { kind: 'interrupted' };
     const waitedMs = now - (closedAt ?? now);

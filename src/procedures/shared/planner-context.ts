@@ -108,7 +108,8 @@ export function buildPlannerContext(probed: StrategyInput): PlannerContext {
     observation: { ...shared.observation, members: shared.observation.members.filter(isKept) },
     staleEntries: probed.observation.members.filter((one) => !input.observation.members.includes(one)),
     members,
-    reached: shared.reached.filter(isKept),
+    // The view of the links is cached by this array.
+    reached: members.length === shared.members.length ? shared.reached : shared.reached.filter(isKept),
     binary,
     stale: binary === null ? [] : listRowsAhead(shared, binary.extensions),
   };

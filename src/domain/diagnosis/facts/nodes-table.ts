@@ -25,7 +25,9 @@ export function listConflictingReads(
 ): readonly ChosenNodesTable[] {
   if (chosen === null) return [];
   const rows = serializeRows(chosen);
-  return listCandidates(observation).filter((one) => isLive(one) && one.rows !== chosen.rows && serializeRows(one) !== rows);
+  return listCandidates(observation).filter(
+    (one) => isLive(one) && one.rows !== chosen.rows && serializeRows(one) !== rows,
+  );
 }
 
 function listCandidates(observation: ClusterObservation): readonly ChosenNodesTable[] {
