@@ -44,5 +44,6 @@ function copyStart(text: string): string {
 
 export function toRunOutline(run: Run): Run {
   const { facts: _facts, ...plan } = run.plan;
+  if (run.startedAt === null) return { ...run, plan: { ...plan, stages: [] }, compiled: [], steps: [] };
   return { ...run, plan, compiled: [], steps: run.steps.map((step) => ({ ...step, output: null })) };
 }
