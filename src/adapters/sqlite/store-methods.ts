@@ -54,31 +54,22 @@ export function createStoreMethods(connection: Connection, headFile?: HeadFile):
   const writer = createWriter(connection);
   let savedSequence = 0;
 
+  /** Nothing may fail after the commit, because the caller would repeat the work. */
   function commit<T>(work: (tx: Transaction) => T): T {
     const reverts: (() => void)[] = [];
+    const tx: Transaction = { ...writer, onRollback: (revert) => reverts.unshift(revert) };
     try {
-      return connection.commit(() => work({ ...writer, onRollback: (revert) => reverts.unshift(revert) }));
+      const [result, head] = connection.commit(() => [work(tx), headFile && findHead(connection)] as const);
+      if (head != null && head.sequence !== savedSequence) headFile?.write(head);
+      savedSequence = head?.sequence ?? 0;
+      return result;
     } catch (error) {
       for (const revert of reverts) revert();
       throw error;
     }
   }
 
-  function saveHead(): void {
-    const head = headFile === undefined ? null : connection.read(() => findHead(connection));
-    if (head === null || head.sequence === savedSequence) return;
-    headFile?.write(head);
-    savedSequence = head.sequence;
-  }
-
-  async function transaction<T>(work: (tx: Transaction) => T): Promise<T> {
-    return retryWhileBusy(() => {
-      const result = commit(work);
-      saveHead();
-      return result;
-    });
-  }
-
+  const transaction: Store['transaction'] = (work) => retryWhileBusy(() => commit(work));
   return { ...createReader(connection), ...toSingleWrites(writer, transaction), transaction };
 }
 

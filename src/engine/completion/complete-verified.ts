@@ -144,7 +144,6 @@ function reportUnheldDowngrade(plan: Plan): readonly RunEvent[] {
   return [{ code: 'not-in-step', title, next: HOLD_STEP_TITLE, command, isHealthy: true }];
 }
 
-/** Builds the state change for the run that this run rolled back. */
 /** A run whose state does not allow that is left as it is. */
 function markRolledBack({ deps, tx, journal, id }: Writing<RunContext>, undoneId: RunId): void {
   const undone = deps.store.findRun(undoneId);
