@@ -265,3 +265,13 @@ test('the result of a removal does not claim a rescue that the members contradic
     { name: 'shop_web', planned: { isRunning: true, on: ['m1'] }, recordedOn: null, runsOn: [] },
   ]);
 });
+
+test('does not date a start of unknown age after a probe that could not read its host', () => {
+  const stop = { name: 'shop_web', member: 'm2', kind: 'stopped', cause: 'step', after: 1, by: 2 };
+  const probes = [observe('m2', null, { unreachable: 'm2' }), observe('m2', 'm2')];
+  const { changes } = probes.reduce((record, probe) => advanceInstanceRecord(record, reboot(STOPPED), {}, probe), {
+    ...NOT_RUNNING,
+    changes: [stop],
+  });
+  expect(changes.at(-1)).toMatchObject({ kind: 'started', after: 2, by: probes[1].endedAt });
+});

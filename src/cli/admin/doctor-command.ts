@@ -47,6 +47,8 @@ export async function doctorCommand(args: readonly string[]): Promise<number> {
   if (!parsed.ok) return reportUsageError(parsed.error);
   const [cluster, extra] = parsed.value.rest;
   if (extra !== undefined) return reportUsageError(ARGUMENT_ERRORS.unexpectedArgument('doctor', extra, USAGE));
+  // Unlike the signal's default action, this erases the progress line.
+  process.once('SIGINT', () => process.exit(130));
   return repeatWithServiceCertificates(parsed.value.values) ?? runDoctor({ ...parsed.value.values, cluster });
 }
 

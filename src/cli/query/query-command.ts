@@ -2,6 +2,7 @@
  * `lockstep status` and the other commands in `QUERIES`: run one read-only command and exit. They take no lock
  * and write nothing to the data directory, so any number of them can run beside the service.
  */
+import { fstatSync } from 'node:fs';
 import { isServiceListening } from '../../adapters/console/socket.ts';
 import { EMPTY_STORE } from '../../adapters/sqlite/empty-store.ts';
 import type { AppDeps } from '../../app/context/deps.ts';
@@ -232,6 +233,8 @@ async function openStore(
   return ok(opened.value ?? EMPTY_STORE);
 }
 
+const INTERRUPTED: Problem = { code: 'ending', text: 'The command was interrupted.', next: 'Run it again.' };
+
 interface Environment {
   readonly config: Config;
   readonly store: Store;
@@ -266,7 +269,7 @@ async function answer(
     const running = runQuery(deps, { ...invocation, interrupted: stop, onProgress: progress.show });
     await raceWithAbort(running, stop);
     crashed.throwIfAborted();
-    if (stop.aborted) return err({ code: 'ending', text: 'The command was interrupted.', next: 'Run it again.' });
+    if (stop.aborted) return err(INTERRUPTED);
     const answers = await running;
     if (!answers.ok) return answers;
     if (save !== undefined) {
@@ -282,9 +285,10 @@ async function answer(
     // It reads from the store, which is closed before the report is printed.
     const streamed = forShell[0]?.cards[0]?.streamedFile;
     if (streamed === undefined) return ok(report);
-    // On a terminal, the export itself shows its progress.
-    if (process.stdout.isTTY) progress.clear();
-    return ok({ ...report, file: { isWritten: await writeStdout(withProgress(streamed, progress.show)) } });
+    // Any other output may reach the terminal, where it would mix with the progress.
+    if (!fstatSync(process.stdout.fd).isFile()) progress.clear();
+    const isWritten = await writeStdout(withProgress(streamed, progress.show, interrupted));
+    return interrupted.aborted ? err(INTERRUPTED) : ok({ ...report, file: { isWritten } });
   } finally {
     progress.clear();
     await opened.close();

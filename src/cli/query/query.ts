@@ -2,6 +2,7 @@
  * Runs a read-only chat command once, from its definition in `commands/`, and collects its cards. Commands that probe
  * run once per cluster, concurrently, so that each cluster gets its own health.
  */
+import { setImmediate } from 'node:timers/promises';
 import { createCommandContext } from '../../app/context/command-context.ts';
 import type { AppDeps } from '../../app/context/deps.ts';
 import type { Command, Value } from '../../app/parser/command-definition.ts';
@@ -98,10 +99,13 @@ const PERSON: Person = { platform: 'console', id: 'cli', displayName: 'cli', gro
 async function collectAnswer(shared: AppDeps, query: Query, values: Readonly<Record<string, Value>>): Promise<Answer> {
   const cards: RenderedMessage[] = [];
   const observations: ClusterObservation[] = [];
-  const deliver = (id: string, card: RenderedMessage): Promise<DeliveryResult> => {
-    if (card.interim === true) query.onProgress(card.message.summary);
-    else cards.push(card);
-    return Promise.resolve({ kind: 'delivered', externalId: id });
+  const deliver = async (id: string, card: RenderedMessage): Promise<DeliveryResult> => {
+    if (card.interim === true) {
+      query.onProgress(card.message.summary);
+      // The store's reads are synchronous, so nothing else lets a signal's handler run.
+      await setImmediate();
+    } else cards.push(card);
+    return { kind: 'delivered', externalId: id };
   };
   const chat: ChatPort = {
     platform: 'console',

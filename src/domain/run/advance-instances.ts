@@ -133,7 +133,9 @@ function hasSeenStep(history: InstanceHistory | undefined, stop: RecordedChange)
 function describeStart(copy: InstanceCopy, history: InstanceHistory, survey: Survey): RecordedChange {
   const { name, member, ageMs } = copy;
   const { startedAt, endedAt } = survey.observation;
-  const times = ageMs === undefined ? sinceLastProbe(survey) : { after: startedAt - ageMs, by: endedAt - ageMs };
+  // The last probe may not have read the host, so it does not show that the instance was still down.
+  const sinceStop = { ...sinceLastProbe(survey), after: listOpenStops(history)[0]?.by ?? survey.before.probedAt };
+  const times = ageMs === undefined ? sinceStop : { after: startedAt - ageMs, by: endedAt - ageMs };
   return { name, member, kind: 'started', cause: explainStart(copy, history, survey), ...times };
 }
 

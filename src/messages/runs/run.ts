@@ -319,7 +319,10 @@ const EVENT_MESSAGES: EventFormatters<SentenceCode> = {
   starts: ({ run, strategy, stages }) =>
     `Run ${run} started: ${formatStrategyName(strategy)}, ${plural(stages, 'step')}. The cluster still matches the approved plan.`,
   'taken-up': ({ run, open }) =>
-    `Run ${run} was in progress when Lockstep stopped. Checking ${plural(open, 'step')} with an unknown result first.`,
+    joinSentences(
+      `Run ${run} was in progress when Lockstep stopped.`,
+      open === 0 ? null : `Checking ${plural(open, 'step')} with an unknown result first.`,
+    ),
   resumed: ({ run, by, verdict, steps }) => {
     if (steps.length === 0) return `${by} resumed run ${run}.`;
     const about = steps.map(({ id, member }) => `${id}@${member}`).join(', ');
