@@ -114,12 +114,12 @@ async function answerEvent(deps: AppDeps, dispatcher: Dispatcher, received: Inbo
     trackRun: (run) => runs.add(run),
     parentMessage: getButtonMessageId(received),
   });
-  const progress = trackProgressCards(base, shutdown.begun);
+  const { close: closeProgress, ...replies } = trackProgressCards(base, shutdown.begun);
   let unsavedText = findReportText(received.body);
   const confirmSaved = (): void => {
     unsavedText = null;
   };
-  const ctx = { ...base, post: progress.post, edit: progress.edit, confirmSaved };
+  const ctx = { ...base, ...replies, confirmSaved };
   try {
     const dispatching = skipIfInterrupted(dispatchEvent(ctx, dispatcher, received));
     // An event that arrives during the shutdown is only refused, so it cannot become overdue.
@@ -128,7 +128,7 @@ async function answerEvent(deps: AppDeps, dispatcher: Dispatcher, received: Inbo
     if (dispatched != null) return { ...dispatched, runs: [...runs] };
     const isOverdue = dispatched === undefined;
     const answer = isOverdue || runs.size > 0 ? SHUTDOWN_TEXT.unfinished : SHUTDOWN_TEXT.notDone;
-    await Promise.all([progress.close(), replyWithProblem(base, { code: 'ending', ...answer })]);
+    await Promise.all([closeProgress(), replyWithProblem(base, { code: 'ending', ...answer })]);
     return { kind: 'handled', runs: [...runs], background: true };
   } catch (error) {
     await reportException(base, error);

@@ -4,9 +4,9 @@ import { SHUTDOWN_TEXT } from '../../messages/answers/inbound.ts';
 import type { RenderedMessage } from '../../ports/chat.ts';
 import type { CommandContext } from '../context/command-context.ts';
 
-export interface ProgressCards extends Pick<CommandContext, 'post' | 'edit'> {
+export interface ProgressCards extends Pick<CommandContext, 'post' | 'replyPrivately' | 'edit'> {
   /** Says on each card that still reports progress that its command has ended. */
-  close(): Promise<void>;
+  readonly close: () => Promise<void>;
 }
 
 /** Once `stopping` fires, progress is no longer sent. */
@@ -25,6 +25,9 @@ export function trackProgressCards(ctx: CommandContext, stopping: AbortSignal): 
   return {
     post: (rendered, thread) =>
       rendered.interim === true ? sendProgress(() => ctx.post(rendered, thread)) : ctx.post(rendered, thread),
+    async replyPrivately(rendered) {
+      if (rendered.interim !== true || !stopping.aborted) await ctx.replyPrivately(rendered);
+    },
     async edit(id, rendered) {
       if (rendered.interim === true) {
         await sendProgress(() => ctx.edit(id, rendered).then(() => id));

@@ -2,10 +2,18 @@
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { readVersion } from '../../../src/cli/shared/installation.ts';
 import { runSimulator } from '../../../src/simulator/run.ts';
-import { type Cleanup, closeAll, loadChatClusters, openDiscord, openSlack } from '../../support/e2e/chat-world.ts';
+import {
+  type Cleanup,
+  closeAll,
+  DISCORD,
+  SLACK,
+  loadChatClusters,
+  openDiscord,
+  openSlack,
+} from '../../support/e2e/chat-world.ts';
 import { launch, run } from '../../support/e2e/cli.ts';
 import { discordVisible, slackVisible } from '../../support/e2e/visible-text.ts';
 import { makeTemporaryDirectory } from '../../support/system/temporary-directory.ts';
@@ -39,7 +47,7 @@ async function startWorld() {
   await once(child, 'message');
   child.send({
     config: {
-      clusters: loadChatClusters(simulator.config, { slack: false, discord: false }).map((cluster) => ({
+      clusters: loadChatClusters(simulator.config, { slack: true, discord: true }).map((cluster) => ({
         ...cluster,
         roles: { ...cluster.roles, operators: ['*'] },
       })),
@@ -75,16 +83,32 @@ async function startWorld() {
     Array.from({ length: ROUNDS }, () => [sendInSlack, sendInDiscord])
       .flat()
       .flatMap((send) => lines.map((line) => send(line.replace('#', String(count)))));
-  return { slack, child, errors, flood, paths: ['--config', simulator.config, '--data', dataDir] };
+  const readOwnChannels = (): readonly string[] => [
+    slack.messages(SLACK.channel).map(slackVisible).join('\n'),
+    discord.messages(DISCORD.channel).map(discordVisible).join('\n'),
+  ];
+  return {
+    slack,
+    discord,
+    child,
+    errors,
+    flood,
+    readOwnChannels,
+    paths: ['--config', simulator.config, '--data', dataDir],
+  };
 }
 
 test.each(['is slow', 'hangs'])('each command gets a true answer while a probe %s', async (probe) => {
-  const { slack, child, errors, flood, paths } = await startWorld();
+  const { slack, discord, child, errors, flood, readOwnChannels, paths } = await startWorld();
   expect((await run(['incident', 'open', 'rehearsal', 'power loss', ...paths])).code).toBe(0);
   if (probe === 'hangs') child.send('hang');
   const shell = launch(['restart', 'rehearsal', '--dry-run', ...paths], '');
   const attached = launch(['console', ...paths], 'explain rehearsal\n');
   await Promise.all([shell.printed(/rehearsal/), attached.printed(/m2/)]);
+  slack.command(SLACK.ben, SLACK.channel, 'status rehearsal');
+  discord.slash(DISCORD.ben, DISCORD.channel, 'ask', { text: 'status rehearsal' });
+  const inBothChats = (text: RegExp): unknown[] => [expect.stringMatching(text), expect.stringMatching(text)];
+  if (probe === 'hangs') await vi.waitFor(() => expect(readOwnChannels()).toEqual(inBothChats(/probing/)), 20_000);
 
   const early = flood('restart rehearsal --dry-run', 'status rehearsal', 'ok-to-stop rehearsal m1', 'doctor');
   await Promise.all(early.map(({ received }) => received));
@@ -103,14 +127,16 @@ test.each(['is slow', 'hangs'])('each command gets a true answer while a probe %
 
   expect([code, errors]).toEqual([0, []]);
   const isAnswer = (text: string): boolean => text.trim() !== '' && !/probing/.test(text);
-  expect(sent.filter(({ readAnswers }) => !readAnswers().some(isAnswer)).map(({ line }) => line)).toEqual([]);
-  expect(sent.flatMap(({ readAnswers }) => readAnswers()).filter((text) => !isAnswer(text))).toEqual([]);
+  // A private progress message cannot be edited, so the answer must follow it. A public one is closed.
+  expect(sent.filter(({ readAnswers }) => !isAnswer(readAnswers().at(-1) ?? '')).map(({ line }) => line)).toEqual([]);
+  expect(readOwnChannels().join()).not.toMatch(/probing/);
   const { stdout: timeline } = await run(['timeline', 'rehearsal', '--format', 'csv', ...paths]);
   for (const { line, readAnswers } of sent.filter((each) => each.line.startsWith('incident note'))) {
     const isStored = timeline.includes(line.replace('incident note ', ''));
     expect(NOT_DONE.test(readAnswers().join()), line).toBe(!isStored);
   }
   if (probe === 'is slow') return;
+  expect(readOwnChannels()).toEqual(inBothChats(/Interrupted by a shutdown/));
   expect(await shell.ended).toMatchObject({ code: 3, stderr: expect.stringMatching(NOT_DONE) });
   expect((await attached.ended).stdout).toMatch(NOT_DONE);
 });
