@@ -15,10 +15,6 @@ export const approve = defineCommand({
       { kind: 'int', min: 0, max: 100_000 },
       'Confirm the number of instances that the plan stops. Required if it stops any.',
     ),
-    'confirm-new-instances': option(
-      { kind: 'flag' },
-      'Confirm that a reboot also stops instances that start later. Required if it says so.',
-    ),
     'confirm-dead': option(
       { kind: 'text', placeholder: 'NAMES' },
       'Name the members that the plan declares dead, separated by commas. Required if it declares any.',
@@ -66,7 +62,6 @@ export const approve = defineCommand({
     }
     await approveRun(ctx, chosen.value, {
       confirmStop: values['confirm-stop'],
-      confirmsNewInstances: values['confirm-new-instances'],
       confirmDead: values['confirm-dead'],
       breakGlass: values['break-glass'],
       wait: !values['no-wait'],

@@ -19,12 +19,3 @@ export const EVACUATION_MODE_OPTIONS = {
   'stop-local': option({ kind: 'flag' }, 'Stop the instances on local storage, and move those on shared storage.'),
   'move-instances': option({ kind: 'flag' }, 'Also move the instances on local storage, which copies their disks.'),
 } as const;
-
-export const REBOOT_OPTIONS = {
-  ...EVACUATION_MODE_OPTIONS,
-  'include-new-instances': option(
-    { kind: 'flag' },
-    'Also reboot if more instances run by then. The approver confirms that.',
-  ),
-  ...OPERATION_OPTIONS,
-} as const;

@@ -1,7 +1,7 @@
 /** `update-hosts`: stages the hosts' pending updates, and posts a plan to install them one host at a time. */
 import { argument, defineCommand, option, requiredArgument } from '../src/app/parser/command-definition.ts';
 import { requestHostMaintenance } from '../src/app/run/host-maintenance.ts';
-import { REBOOT_OPTIONS } from './operation-options.ts';
+import { EVACUATION_MODE_OPTIONS, OPERATION_OPTIONS } from './operation-options.ts';
 
 export const updateHosts = defineCommand({
   name: 'update-hosts',
@@ -10,17 +10,14 @@ export const updateHosts = defineCommand({
     cluster: requiredArgument({ kind: 'cluster' }, 'The cluster to update.'),
     members: argument({ kind: 'members' }, 'The members to update. Default: all.'),
     security: option({ kind: 'flag' }, 'Install only security updates, and what they depend on.'),
-    ...REBOOT_OPTIONS,
+    ...EVACUATION_MODE_OPTIONS,
+    ...OPERATION_OPTIONS,
   },
   help: { group: 'maintain', brief: 'Install OS updates, reboot if due' },
   discordCommand: 'lxd-ops',
   role: 'operate',
   isReadOnly: (values) => values['dry-run'] === true,
-  examples: [
-    'update-hosts prod --security',
-    'update-hosts prod --at window --include-new-instances',
-    'update-hosts prod m2 --dry-run',
-  ],
+  examples: ['update-hosts prod --security', 'update-hosts prod --at window', 'update-hosts prod m2 --dry-run'],
   synonyms: [
     'update',
     // For a line that only `upgrade` accepts, such as `update prod to 5.21.4`.

@@ -2,10 +2,11 @@
  * Delivers timeline entries to the webhook, in order and at least once. The timeline is the queue: an event is
  * committed with the change that it reports, and a cursor in the `meta` table marks what has been handled.
  */
+import * as z from 'zod';
 import type { InstanceImpact } from '../domain/cluster/impact.ts';
 import { isExtraEvent } from '../domain/common/extra-events.ts';
 import { findImpact } from '../domain/incident/incident-impact.ts';
-import { listPlannedInstances } from '../domain/plan/planned-instances.ts';
+import { listPlannedInstances, type PlannedInstance } from '../domain/plan/planned-instances.ts';
 import { computeBackoffMs } from '../domain/time/backoff.ts';
 import { DAY_MS } from '../domain/time/units.ts';
 import { isByLockstep, type TimelineEntry, type TimelineKind } from '../domain/timeline/timeline.ts';
@@ -24,6 +25,8 @@ const MAX_RETRY_BACKOFF_MS = 5 * 60_000;
 const MAX_EVENT_AGE_MS = DAY_MS;
 /** After a long failure of the receiver, reading the whole backlog for every attempt would stall the service. */
 const ENTRIES_PER_ROUND = 200;
+
+const START_FATES = z.array(z.custom<PlannedInstance>());
 
 const EVENTS: Readonly<Partial<Record<TimelineKind, WebhookEventName>>> = {
   'incident-opened': 'incident.opened',
@@ -54,8 +57,10 @@ function findEventName(entry: TimelineEntry): WebhookEventName | null {
   return EVENTS[entry.kind] ?? null;
 }
 
-function announcePlan({ strategy, plan }: Run): AnnouncedPlan {
-  return { strategy, startsAt: plan.startsAt ?? null, fates: listPlannedInstances(plan) };
+function announcePlan(store: Store, event: WebhookEventName, { id, strategy, plan }: Run): AnnouncedPlan {
+  const stored = event === 'run.started' ? store.getMeta(META_KEYS.startFates(id)) : null;
+  const fates = stored === null ? listPlannedInstances(plan) : START_FATES.parse(JSON.parse(stored));
+  return { strategy, startsAt: plan.startsAt ?? null, fates };
 }
 
 /** A run that has succeeded can be rolled back before its event is delivered. */
@@ -135,7 +140,7 @@ export function createWebhookDeliverer(
       run: entry.run,
       outcome: event === 'run.ended' ? findOutcome(entry, run) : null,
       finding: entry.finding ?? null,
-      plan: run !== null && isExtraEvent(event) ? announcePlan(run) : undefined,
+      plan: run !== null && isExtraEvent(event) ? announcePlan(store, event, run) : undefined,
       text: formatWebhookText(entry, incident, run ?? undefined, impact),
     };
   }

@@ -83,6 +83,8 @@ export const META_KEYS = {
   leaseExpiry: (run: RunId) => `run-held-until:${run}`,
   /** The state of the members when the run started, for the final verification. */
   runStart: (run: RunId) => `run-start:${run}`,
+  /** What the run was to do to each instance, as they were at its start. */
+  startFates: (run: RunId) => `run-fates:${run}`,
   /** What has happened to each instance during the run. */
   runInstances: (run: RunId) => `run-instances:${run}`,
   /** The network state of a member's instances before the run changed it. */

@@ -105,7 +105,6 @@ function dispatchRunButton(
       return approve(ctx, run, {
         // The button's label says what is stopped, and a stored plan never changes.
         confirmStop: run.plan.instancesStopped,
-        confirmsNewInstances: true,
         confirmDead: listDeadMembers(run.plan).length > 0 && !requiresBreakGlass(run.plan) ? text : null,
         breakGlass: requiresBreakGlass(run.plan) ? text : null,
         wait: true,

@@ -3,7 +3,7 @@
  * window and what the approver must type: the number of instances that the run stops, and its dead members.
  */
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
-import { includesNewInstances, requiresBreakGlass } from '../../domain/plan/plan.ts';
+import { requiresBreakGlass } from '../../domain/plan/plan.ts';
 import type { RefusalReason } from '../../domain/remediation/refusal.ts';
 import { isSamePerson } from '../../domain/policy/identity.ts';
 import {
@@ -29,7 +29,6 @@ import type { CommandContext } from '../context/command-context.ts';
 /** The options that an approver can give with an approval. */
 export interface ApprovalOptions {
   readonly confirmStop: number | null;
-  readonly confirmsNewInstances: boolean;
   /** The names of the dead members as typed. */
   readonly confirmDead: string | null;
   readonly breakGlass: string | null;
@@ -91,9 +90,8 @@ function checkEarlierApprovers(
   return denied === undefined ? null : toAccessRefusalReason(denied.reason);
 }
 
-function checkStopConfirmation(run: Run, { confirmStop, confirmsNewInstances }: ApprovalOptions): RefusalReason | null {
-  const isCountConfirmed = (confirmStop ?? 0) === run.plan.instancesStopped;
-  if (isCountConfirmed && (confirmsNewInstances || !includesNewInstances(run.plan))) return null;
+function checkStopConfirmation(run: Run, { confirmStop }: ApprovalOptions): RefusalReason | null {
+  if ((confirmStop ?? 0) === run.plan.instancesStopped) return null;
   return { code: 'confirm-stop', text: formatConfirmStopRequired(run) };
 }
 

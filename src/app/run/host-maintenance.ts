@@ -10,7 +10,6 @@ import { type OperationValues, requestOperation } from './operation.ts';
 interface HostMaintenanceValues extends OperationValues, Readonly<Record<EvacuationMode, boolean>> {
   readonly cluster: string;
   readonly members: readonly string[] | null;
-  readonly 'include-new-instances': boolean;
 }
 
 export function requestHostMaintenance(
@@ -22,10 +21,6 @@ export function requestHostMaintenance(
   const mode = parseEvacuationOptions(name, values);
   if (!mode.ok) return replyWithProblem(ctx, mode.error);
   const members = (values.members ?? []).map(requireMemberName);
-  const options = {
-    ...ownOptions,
-    ...mode.value,
-    ...(values['include-new-instances'] && ({ 'include-new-instances': true } as const)),
-  };
+  const options = { ...ownOptions, ...mode.value };
   return requestOperation(ctx, requireCluster(ctx.deps, values.cluster), { name, members, options }, values);
 }

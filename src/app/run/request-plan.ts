@@ -48,6 +48,8 @@ export interface PlanOptions {
 export interface Planning {
   /** The requested operation. Absent for `recover`. */
   readonly operation?: Operation;
+  /** The ID of the run, if its files are staged under it. */
+  readonly run?: RunId;
   readonly refusalTitle: string;
   /** Called for each probe until the result is conclusive. `run` is null for a dry run. */
   readonly plan: (probed: ProbeResult, run: RunId | null) => PlannerResult | Promise<PlannerResult>;
@@ -89,7 +91,7 @@ export async function requestPlan(
     await ctx.replyPrivately(startsAt.error);
     return;
   }
-  const run = requireRunId(deps.ids.runId());
+  const run = planning.run ?? requireRunId(deps.ids.runId());
   const results = new Map<ClusterObservation, PlannerResult>();
   const planFrom = async (probed: ProbeResult): Promise<PlannerResult> => {
     const result = results.get(probed.observation) ?? (await planning.plan(probed, dryRun ? null : run));

@@ -95,11 +95,6 @@ export function requiresBreakGlass({ strategy, takesOver }: Pick<Plan, 'strategy
   return isBreakGlass(strategy) || takesOver !== undefined;
 }
 
-/** Whether the plan also stops instances that were not running when it was made. Every approver must confirm that. */
-export function includesNewInstances({ operation }: Pick<Plan, 'operation'>): boolean {
-  return operation !== undefined && 'include-new-instances' in operation.options;
-}
-
 /** Lists the members that the plan gives up as dead. Every approver must type their names. */
 export function listDeadMembers({ operation }: Pick<Plan, 'operation'>): readonly MemberName[] {
   return operation !== undefined && declaresDead(operation.name) ? operation.members : [];

@@ -10,7 +10,7 @@ export const REBOOT_FORECASTS = ['always', 'expected', 'not-expected', 'unknown'
 export type RebootForecast = (typeof REBOOT_FORECASTS)[number];
 
 export interface PlannedInstance extends InstanceRef {
-  /** Where the instance was at the request. */
+  /** Where the instance was when it was listed. */
   readonly member: string;
   /** `started`: a restore starts it where it is. */
   readonly fate: Fate['kind'] | 'started';
@@ -29,7 +29,7 @@ export function toRebootForecast(expected: RebootExpectation | undefined): Reboo
 }
 
 /** Returns null for a procedure whose plan does not list the instances. */
-export function listPlannedInstances({ operation }: Plan): readonly PlannedInstance[] | null {
+export function listPlannedInstances({ operation }: Pick<Plan, 'operation'>): readonly PlannedInstance[] | null {
   if (operation === undefined) return null;
   const { details } = operation;
   const [member = ''] = operation.members;
@@ -37,6 +37,11 @@ export function listPlannedInstances({ operation }: Plan): readonly PlannedInsta
   if ('returning' in details) return describeRestore(details, member);
   if (!('hosts' in details)) return null;
   return details.hosts.flatMap((host) => describeFates(host.fates, host.member, toRebootForecast(host.expected)));
+}
+
+/** Whether the approval covers whatever runs on the plan's hosts by then, so that its count is an estimate. */
+export function coversLaterInstances(plan: Plan): boolean {
+  return listPlannedInstances(plan) !== null;
 }
 
 function describeFates(

@@ -34,7 +34,7 @@ import {
 } from './plan-check.ts';
 import { checkRollout } from './rollout.ts';
 import { checkPostcondition } from '../send.ts';
-import { saveRunStart } from './start-record.ts';
+import { saveRunStart, saveStartFates } from './start-record.ts';
 import { captureBaseline } from '../../planner/build-plan.ts';
 import { captureStopBaseline } from '../../procedures/shared/next-stop.ts';
 import { buildPlannerContext } from '../../procedures/shared/planner-context.ts';
@@ -72,6 +72,7 @@ export async function admit(context: RunContext, run: Run, { entry, onPassed }: 
       baseline: captureBaseline(input, readProcedure(run.plan)),
       stops: captureStopBaseline(buildPlannerContext(input), run.plan.stages),
     });
+    await saveStartFates(deps.store, run, input);
   }
   await grantLease(context, check.until);
   if (isFirst) await deps.failpoints.hit('before-running');

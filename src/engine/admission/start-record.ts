@@ -4,8 +4,10 @@
  */
 import * as z from 'zod';
 import type { Baseline } from '../../domain/plan/baseline.ts';
+import { coversLaterInstances, listPlannedInstances } from '../../domain/plan/planned-instances.ts';
 import type { Run } from '../../domain/run/run.ts';
 import type { StartRecord } from '../../domain/verification/index.ts';
+import { type OperationInput, planOperation } from '../../planner/plan-operation.ts';
 import { META_KEYS } from '../../ports/meta-keys.ts';
 import type { Store } from '../../ports/store.ts';
 import type { StopBaseline } from '../../procedures/shared/next-stop.ts';
@@ -22,6 +24,14 @@ const NO_STOPS = { online: [], impaired: [] };
 
 export async function saveRunStart(store: Store, run: Run, start: RunStart): Promise<void> {
   await store.setMeta(META_KEYS.runStart(run.id), JSON.stringify(start));
+}
+
+/** Users may have started, stopped and moved instances since the request, so the plan's own list is outdated. */
+export async function saveStartFates(store: Store, { id, plan }: Run, input: OperationInput): Promise<void> {
+  if (plan.operation === undefined || !coversLaterInstances(plan)) return;
+  const replanned = planOperation(input, plan.operation);
+  if (replanned.kind === 'plan')
+    await store.setMeta(META_KEYS.startFates(id), JSON.stringify(listPlannedInstances(replanned.plan)));
 }
 
 /** Every step of a stage reads it at its gate. */

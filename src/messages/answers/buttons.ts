@@ -1,9 +1,10 @@
 /** Labels of the buttons on a run card, and the text of their confirmation dialogs. */
-import { includesNewInstances, requiresBreakGlass, type Plan, removesFailedJoin } from '../../domain/plan/plan.ts';
+import { requiresBreakGlass, type Plan, removesFailedJoin } from '../../domain/plan/plan.ts';
 import type { Run, StepRecord } from '../../domain/run/run.ts';
 import { clockTime } from '../../text/time.ts';
 import { formatRequestCommand } from '../../domain/plan/operations/requests.ts';
 import { richTextToString } from '../../domain/common/rich-text.ts';
+import { coversLaterInstances } from '../../domain/plan/planned-instances.ts';
 import { formatStoppedInstances, listStopConfirmations } from '../cards/plan.ts';
 import { summarizePlan } from '../cards/plan-summary.ts';
 import { formatRunAction } from '../cards/values.ts';
@@ -20,9 +21,8 @@ export function planAgainLabel(): string {
 }
 
 export function approveLabel(plan: Plan): string {
-  const limit = plan.stages.some(({ ifRebootDue }) => ifRebootDue !== undefined) ? 'up to ' : '';
-  const counted = plan.instancesStopped === 0 ? '' : `, stop ${limit}${plural(plan.instancesStopped, 'instance')}`;
-  const stops = includesNewInstances(plan) ? `, stop ${plan.instancesStopped} or more instances` : counted;
+  const count = `${coversLaterInstances(plan) ? 'about ' : ''}${plural(plan.instancesStopped, 'instance')}`;
+  const stops = plan.instancesStopped === 0 ? '' : `, stop ${count}`;
   if (requiresBreakGlass(plan)) return `Break glass${stops}`;
   if (removesFailedJoin(plan)) return 'Approve removal';
   return `${declaresDead(plan.strategy) ? 'Confirm dead members' : 'Approve'}${stops}`;

@@ -2,13 +2,8 @@
 import { formatRolloutCondition } from '../rollout.ts';
 import { lxdCommand, richText } from '../../domain/common/rich-text.ts';
 import type { PatchParams } from '../../domain/plan/step-kinds.ts';
-import {
-  includesNewInstances,
-  listDeadMembers,
-  requiresBreakGlass,
-  type Plan,
-  removesFailedJoin,
-} from '../../domain/plan/plan.ts';
+import { listDeadMembers, requiresBreakGlass, type Plan, removesFailedJoin } from '../../domain/plan/plan.ts';
+import { coversLaterInstances } from '../../domain/plan/planned-instances.ts';
 import { inflect, listAll, plural } from '../../text/grammar.ts';
 import { isOperation } from '../../domain/common/operation-names.ts';
 import { formatPlanLabel, formatRunAction } from './values.ts';
@@ -62,14 +57,11 @@ export function formatApproveCommand(
 
 /** Lists the options with which an approver confirms the instances that the plan stops. */
 export function listStopConfirmations(plan: Plan): readonly string[] {
-  return [
-    ...(plan.instancesStopped === 0 ? [] : [`--confirm-stop ${plan.instancesStopped}`]),
-    ...(includesNewInstances(plan) ? ['--confirm-new-instances'] : []),
-  ];
+  return plan.instancesStopped === 0 ? [] : [`--confirm-stop ${plan.instancesStopped}`];
 }
 
 export function formatStoppedInstances(plan: Plan): string {
-  return `${plural(plan.instancesStopped, 'running instance')}${includesNewInstances(plan) ? ', and any that start later' : ''}`;
+  return `${plural(plan.instancesStopped, 'running instance')}${coversLaterInstances(plan) ? ', and any that start later' : ''}`;
 }
 
 export function formatNoApprovers(plan: Plan): string {

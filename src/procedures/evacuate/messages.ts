@@ -2,12 +2,14 @@
 import type { RestoreTypes, ReturningInstance } from '../../domain/plan/operations/evacuation.ts';
 import type { PlannedOperation } from '../../domain/plan/operations/requests.ts';
 import type { InstanceRef } from '../../domain/observation/maintenance-facts.ts';
+import { joinSentences } from '../../text/grammar.ts';
 import { formatFates, formatInstance, formatStopBlocker, formatStopNote, listInstances } from '../../text/stop-gate.ts';
 import { lxdCommand, richText } from '../../domain/common/rich-text.ts';
 import {
   formatEveryFate,
   formatHostStageTitle,
   formatStopCount,
+  LATER_INSTANCES,
   formatTargetChoice,
   listCopyWarnings,
   movesAny,
@@ -35,10 +37,12 @@ export const EVACUATE_MESSAGES: ProcedureMessages<'evacuate'> = {
     return {
       action: `Evacuate ${member}. ${pkg.product} keeps running there, but takes no instances until the member is restored.`,
       downtime: formatApiStaysUp(pkg),
-      instances:
+      instances: joinSentences(
         fates.length === 0
           ? `${member} has no instances.`
           : `${formatStopCount(plan, options)}${formatFates(fates).join(' ')}`,
+        LATER_INSTANCES,
+      ),
       rollback: lxdCommand(formatRestoreCommand(plan.cluster, operation)),
       warnings: [
         ...listCopyWarnings(options, movesAny(fates)),
@@ -80,7 +84,10 @@ export const RESTORE_MESSAGES: ProcedureMessages<'restore'> = {
           ? `Restore ${member}${details.returning.length > 0 ? ' and move its instances back' : ''}.`
           : `Complete the failed evacuation of ${member}, then restore it. ${pkg.product} can restore only an evacuated member.`,
       downtime: formatApiStaysUp(pkg),
-      instances: formatRestoredInstances(details) || `${member} has no instances to move or start.`,
+      instances: joinSentences(
+        formatRestoredInstances(details) || `${member} has no instances to move or start.`,
+        details.returning.length === 0 ? null : LATER_INSTANCES,
+      ),
       rollback: lxdCommand(`evacuate ${cluster} ${member}${formatMoveOption(options)}`),
       warnings: listCopyWarnings(options, details.returning.length > 0),
       details: [

@@ -17,7 +17,6 @@ import {
   countInterrupted,
   findWorkload,
   GATE_WAIT_S,
-  guardConfirmedCount,
   guardFates,
   guardOneMember,
   guardReturnSpace,
@@ -91,7 +90,6 @@ function findRequestBlockers(context: PlannerContext, request: OperationRequest<
     ...refuseIf(isEvacuated(requireReached(context, member)), 'nothing-to-do', { of: 'already-evacuated', member }),
     ...guardSiteChecks(context, member),
     ...guardLocalInstances(context, member, request.options),
-    ...guardConfirmedCount(context, countInterrupted(assessHost(context, member, request.options).fates)),
   ];
 }
 
@@ -165,7 +163,6 @@ export const restore: ProcedureRules<'restore'> = {
     return [
       ...(details.evacuatesFirst === undefined ? [] : guardEvacuation(context, member, options)),
       ...guardSiteChecks(context, member),
-      ...guardConfirmedCount(context, countRestarted(details)),
     ];
   },
   suggest(context, request, reasons) {

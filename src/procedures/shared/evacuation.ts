@@ -140,16 +140,6 @@ export function guardReturnSpace({ input, reached }: PlannerContext, member: Mem
   return checkRestoreSpace(reached, input.maintenance ?? [], member).map((blocker) => toStopReason(member, blocker));
 }
 
-/** Refuses to start a run that would interrupt more instances than its approver confirmed. */
-export function guardConfirmedCount(
-  { input: { confirmStop } }: PlannerContext,
-  now: number,
-  wayOut: { readonly canIncludeNew?: true } = {},
-): readonly Reason[] {
-  if (typeof confirmStop !== 'number') return [];
-  return refuseIf(now > confirmStop, 'confirm-stop', { of: 'more-interrupted', approved: confirmStop, now, ...wayOut });
-}
-
 export function isEvacuated({ liveRow }: ReachedMember): boolean {
   return liveRow?.state === 'evacuated';
 }

@@ -2,7 +2,7 @@
 import type { Fate, StopNote } from '../../domain/maintenance/stop-results.ts';
 import { getPackaging, type Packaging } from '../../domain/observation/packaging.ts';
 import type { EvacuationOptions, RebootExpectation, RebootTypes } from '../../domain/plan/operations/evacuation.ts';
-import { includesNewInstances, type Plan } from '../../domain/plan/plan.ts';
+import type { Plan } from '../../domain/plan/plan.ts';
 import type { StepKind } from '../../domain/plan/step-kinds.ts';
 import type { HostProgress } from '../../domain/run/host-progress.ts';
 import type { RunState } from '../../domain/run/run.ts';
@@ -16,6 +16,7 @@ import {
   formatStopCount,
   formatTargetChoice,
   formatUnknownRebootNeed,
+  LATER_INSTANCES,
   listCopyWarnings,
   movesAny,
 } from './messages.ts';
@@ -39,7 +40,7 @@ export function describeReboots(
       isConditional(planned)
         ? formatConditionalInstances(details)
         : `${formatStopCount(plan, options)}${formatInstances(details)}`,
-      details.hosts.length === 0 ? null : formatLaterInstances(plan),
+      details.hosts.length === 0 ? null : LATER_INSTANCES,
     ),
     rollback: `None. If a host is not back after ${formatDuration(details.returnTimeoutS * 1000)}, the run pauses.`,
     warnings: [
@@ -176,15 +177,6 @@ function formatOutcomes({ hosts }: RebootDetails): string | null {
     return names.length === 0 ? [] : `${listTruncated(names)}: ${outcome}.`;
   });
   return lines.length === 0 ? null : lines.join(' ');
-}
-
-/** A scheduled run is days away, so by then other instances may run. */
-function formatLaterInstances(plan: Plan): string | null {
-  if (includesNewInstances(plan))
-    return 'Any instance that starts later is interrupted too. If one would be lost, the run stops instead.';
-  return plan.startsAt === undefined
-    ? null
-    : 'If more instances run by then, the run does not start. To cover them, request it with --include-new-instances.';
 }
 
 function getActivities(pkg: Packaging): Readonly<Partial<Record<StepKind, string>>> {

@@ -88,6 +88,8 @@ export function formatStopCount({ instancesStopped }: Plan, options: EvacuationO
     : '';
 }
 
+export const LATER_INSTANCES = 'The approval also covers instances that start later.';
+
 export const SITE_CHECKS_DIR = '/etc/lockstep/checks';
 
 /** Names the site checks that the plan calls, or returns an empty string. */
@@ -140,8 +142,6 @@ export const EVACUATION_REFUSALS: RefusalMessages<keyof EvacuationRefusals> = {
     instance === null
       ? `Lockstep itself runs on ${member}, so it cannot supervise that reboot. Name only the other members.`
       : `Lockstep's host name is that of the instance ${instance}, which the plan for ${member} would stop. Move that instance, or run Lockstep elsewhere.`,
-  'more-interrupted': ({ approved, now, canIncludeNew }) =>
-    `The run would now interrupt ${plural(now, 'instance')}, but the approval covers ${approved}.${canIncludeNew ? ' To cover instances that start later, add --include-new-instances to the request.' : ''}`,
   'version-unread': ({ members }, pkg) =>
     `The installed version of ${pkg.product} on ${listTruncated(members)} could not be read, so Lockstep could not verify that it is the same after a reboot.`,
   'boot-unread': ({ members }) =>

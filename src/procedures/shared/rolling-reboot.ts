@@ -24,7 +24,6 @@ import {
   assessHost,
   countInterrupted,
   getRebootSettings,
-  guardConfirmedCount,
   guardCopies,
   guardFates,
   guardOnline,
@@ -131,9 +130,6 @@ export function guardHosts(context: PlannerContext, request: HostRequest, foreca
     ...hosts
       .filter((host) => !isEvacuated(host))
       .flatMap(({ member }) => guardReturningDisks(context, member, options, 'recover-first')),
-    ...(options['include-new-instances']
-      ? []
-      : guardConfirmedCount(context, countInstances(context, stopping, options), { canIncludeNew: true })),
   ];
 }
 

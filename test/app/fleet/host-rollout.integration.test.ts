@@ -200,7 +200,7 @@ async function scheduleUpdates(team, offered: readonly string[]): Promise<void> 
   for (const cluster of offered) offerPackages(team.sites[cluster].member('m1'), UPDATES.kernel);
   const staging = 'update-hosts staging --security --at "in 3m"';
   await (offered.includes('staging') ? request(team, staging) : team.type('Ada', staging));
-  await request(team, 'update-hosts prod --security --include-new-instances --at "in 20m"');
+  await request(team, 'update-hosts prod --security --at "in 20m"');
 }
 
 test.for([

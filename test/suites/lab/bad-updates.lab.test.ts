@@ -26,7 +26,7 @@ import { findClient, listBrokenContainers } from '../../tools/lab/updates/networ
 import { offerUpdate } from '../../tools/lab/updates/offers.ts';
 import { Session } from '../qualification/commands/session.ts';
 
-const UPDATE = 'update-hosts lab --include-new-instances';
+const UPDATE = 'update-hosts lab';
 const TEST_MS = 2_400_000;
 /** The reboot can end the session before ssh has the exit code. */
 const SSH_DISCONNECTED = 255;
@@ -138,7 +138,7 @@ describe('harmless runs', () => {
         ['no-reboot', UPDATE],
         ['kernel', UPDATE],
         [null, 'restart lab'],
-        [null, 'reboot lab --include-new-instances'],
+        [null, 'reboot lab'],
       ]) {
         if (update !== null) await offerUpdate(lab, update);
         const end = await run(request);

@@ -57,7 +57,7 @@ describe.each([
     const bootIds = await readBootIds(lab);
 
     await withUsers(lab, async () => {
-      const end = await run('update-hosts lab --security --include-new-instances');
+      const end = await run('update-hosts lab --security');
       expectSucceeded(end);
       expect(getRunCardJson(end)).toContain(`${pending[0].split('\n').length} packages installed`);
     });

@@ -91,7 +91,7 @@ describe.each([
   });
 
   test('a rolling reboot succeeds while users work', async () => {
-    const reboot = async () => expectSucceeded(await run('reboot lab --include-new-instances'));
+    const reboot = async () => expectSucceeded(await run('reboot lab'));
     await withUsers(lab, reboot);
     expect(await onEach('journalctl -q -o cat -u systemd-user-sessions.service | grep -c ^Finished')).toEqual([
       '2',

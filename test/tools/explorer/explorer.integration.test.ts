@@ -46,7 +46,7 @@ test.for([
 test.for<[Story['series'], string, string]>([
   ['5.21', 'restart prod', 'users: refused by a daemon that waits'],
   ['5.21.5', 'restart prod', 'users: a request is cut off'],
-  ['incus', 'reboot prod --include-new-instances', 'work: reboot stops a member with a task'],
+  ['incus', 'reboot prod', 'work: reboot stops a member with a task'],
 ])(
   'on %s, %s gets its turn on a cluster that is never idle',
   { timeout: 120_000 },

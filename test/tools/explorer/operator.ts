@@ -135,11 +135,9 @@ export class Operator {
       'false statement',
       `a plan declares ${dead.join()} dead`,
     );
-    const [, stops, orMore] = /stop (?:up to )?(\d+) (or more )?instance/.exec(plan.message.actions[0].label) ?? [];
-    const confirmation = [
-      dead.length > 0 ? ` --confirm-dead ${dead.join()}` : Number(stops) > 0 ? ` --confirm-stop ${stops}` : '',
-      orMore === undefined ? '' : ' --confirm-new-instances',
-    ].join('');
+    const [, stops] = /stop (?:about )?(\d+) instance/.exec(plan.message.actions[0].label) ?? [];
+    const confirmation =
+      dead.length > 0 ? ` --confirm-dead ${dead.join()}` : Number(stops) > 0 ? ` --confirm-stop ${stops}` : '';
     this.#truth.noteApproval(dead, {
       stopsInstances: stops !== undefined,
       evacuates: /^(?:evacuate|reboot|update-hosts) /.test(line),

@@ -915,7 +915,7 @@ const ENTRIES: readonly Regression<Partial<Story> & Pick<Story, 'seed' | 'action
       watchEveryS: 30,
       users: { load: 'light', shutdownTimeoutMin: 0 },
       actions: [
-        { kind: 'planned work', line: 'reboot prod --include-new-instances', approvalS: 0 },
+        { kind: 'planned work', line: 'reboot prod', approvalS: 0 },
         { kind: 'fault', fault: 'crash', members: ['m1', 'm2', 'm3'], waitS: 90 },
         { kind: 'follow status', usesShell: true, steps: 1 },
       ],
@@ -1009,7 +1009,7 @@ const ENTRIES: readonly Regression<Partial<Story> & Pick<Story, 'seed' | 'action
       },
       users: { load: 'light', shutdownTimeoutMin: 1 },
       actions: [
-        { kind: 'request', line: 'update-hosts prod --include-new-instances', steps: 4 },
+        { kind: 'request', line: 'update-hosts prod', steps: 4 },
         { kind: 'follow card', choice: 0, steps: 10 },
       ],
     },
@@ -1037,9 +1037,9 @@ const ENTRIES: readonly Regression<Partial<Story> & Pick<Story, 'seed' | 'action
       },
       users: { load: 'never idle', shutdownTimeoutMin: 5 },
       actions: [
-        { kind: 'request', line: 'update-hosts prod --security --include-new-instances', steps: 7 },
+        { kind: 'request', line: 'update-hosts prod --security', steps: 7 },
         { kind: 'abort' },
-        { kind: 'request', line: 'update-hosts prod --security --include-new-instances', steps: 1 },
+        { kind: 'request', line: 'update-hosts prod --security', steps: 1 },
         { kind: 'user stops', instance: 'db3' },
         { kind: 'follow card', choice: 0, steps: 4 },
         { kind: 'fault', fault: 'full disk', members: ['m3'], waitS: 90 },
@@ -1064,12 +1064,12 @@ const ENTRIES: readonly Regression<Partial<Story> & Pick<Story, 'seed' | 'action
       },
       users: { load: 'light', shutdownTimeoutMin: 5 },
       actions: [
-        { kind: 'request', line: 'update-hosts prod --security --include-new-instances', steps: 1 },
+        { kind: 'request', line: 'update-hosts prod --security', steps: 1 },
         { kind: 'follow card', choice: 0, steps: 6 },
         { kind: 'fault', fault: 'full disk', members: ['m3'], waitS: 5 },
         { kind: 'follow card', choice: 0, steps: 1 },
         { kind: 'abort' },
-        { kind: 'request', line: 'update-hosts prod --security --include-new-instances', steps: 2 },
+        { kind: 'request', line: 'update-hosts prod --security', steps: 2 },
       ],
     },
   },
@@ -1101,9 +1101,7 @@ const ENTRIES: readonly Regression<Partial<Story> & Pick<Story, 'seed' | 'action
       hasHealing: true,
       neverReturning: ['m1', 'm2', 'm3', 'm4', 'm5'],
       users: { load: 'light', shutdownTimeoutMin: 1 },
-      actions: [
-        { kind: 'planned work', line: 'reboot prod --include-new-instances', approvalS: 0, movedInstance: 'db1' },
-      ],
+      actions: [{ kind: 'planned work', line: 'reboot prod', approvalS: 0, movedInstance: 'db1' }],
     },
   },
   {
@@ -1116,9 +1114,7 @@ const ENTRIES: readonly Regression<Partial<Story> & Pick<Story, 'seed' | 'action
       yieldsToOldLeader: true,
       neverReturning: ['m1', 'm2', 'm3', 'm4', 'm5'],
       users: { load: 'never idle', shutdownTimeoutMin: 0 },
-      actions: [
-        { kind: 'planned work', line: 'reboot prod --include-new-instances', approvalS: 120, movedInstance: 'app10' },
-      ],
+      actions: [{ kind: 'planned work', line: 'reboot prod', approvalS: 120, movedInstance: 'app10' }],
     },
   },
   {
@@ -1132,7 +1128,7 @@ const ENTRIES: readonly Regression<Partial<Story> & Pick<Story, 'seed' | 'action
       actions: [
         { kind: 'fault', fault: 'power loss', members: ['m2'], waitS: 30 },
         { kind: 'fault', fault: 'return', members: ['m2'], waitS: 30 },
-        { kind: 'request', line: 'update-hosts prod m5 --include-new-instances', steps: Infinity },
+        { kind: 'request', line: 'update-hosts prod m5', steps: Infinity },
       ],
     },
   },

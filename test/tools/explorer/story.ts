@@ -127,7 +127,7 @@ export function createStory(seed: number): Story {
   if (seed % 5 === 0) return { ...createUpdateStory(story), users };
   if (seed % 5 === 3) return { ...createBadUpdateStory(story), users };
   const restart = { kind: 'planned work', line: 'restart prod', approvalS: pick([0, 20, 120]) } as const;
-  const reboot = { ...restart, line: 'reboot prod --include-new-instances' };
+  const reboot = { ...restart, line: 'reboot prod' };
   const fault = {
     kind: pick(['a stop ends the instances', 'an instance dies'] as const),
     member: `m${1 + random(story.size)}`,
@@ -150,7 +150,7 @@ function createUpdateStory(story: Story): Story {
   });
   const steps = (): number => 1 + random(4 * story.size);
   const line = pick(['update-hosts prod', 'update-hosts prod --security', 'reboot prod --needed']);
-  const request = (): Action => ({ kind: 'request', line: `${line} --include-new-instances`, steps: steps() });
+  const request = (): Action => ({ kind: 'request', line, steps: steps() });
   const fault = (kind: HostFault, member: string): Action => ({
     kind: 'fault',
     fault: kind,
@@ -190,7 +190,7 @@ function createBadUpdateStory(story: Story): Story {
   const createHost = (): HostSetup => ({ updates: pick([[], ['withoutReboot']]), bootsOldKernel: random(6) === 0 });
   const steps = (): number => pick([Infinity, Infinity, 1 + random(12)]);
   const request = (line: string): Action => ({ kind: 'request', line, steps: steps() });
-  const reboot = (line: string): Action => request(`${line} --include-new-instances`);
+  const reboot = (line: string): Action => request(line);
   const first = badUpdate.isInstalled ? 'reboot prod --needed' : 'update-hosts prod';
   const retry = (): Action => ({ kind: 'follow card', choice: 0, steps: steps() });
   const goBack = (): Action => ({ kind: 'go back', how: pick(['removal', 'boot menu']) });

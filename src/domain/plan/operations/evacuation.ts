@@ -75,7 +75,7 @@ interface RebootedHost {
 }
 
 export interface RebootTypes {
-  readonly options: EvacuationOptions & { readonly needed?: true; readonly 'include-new-instances'?: true };
+  readonly options: EvacuationOptions & { readonly needed?: true };
   readonly details: {
     /** In the order of the run. */
     readonly hosts: readonly RebootedHost[];
@@ -115,7 +115,6 @@ export interface EvacuationRefusals {
   'instances-stranded': { readonly member: MemberName; readonly locations: readonly string[] };
   /** Lockstep runs on the member's host, or in this instance on it. */
   'runs-lockstep': { readonly member: MemberName; readonly instance: string | null };
-  'more-interrupted': { readonly approved: number; readonly now: number; readonly canIncludeNew?: true };
   'version-unread': { readonly members: Members };
   'boot-unread': { readonly members: Members };
   'kernel-unknown': { readonly members: Members };
