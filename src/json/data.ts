@@ -326,10 +326,10 @@ const nameList = z.strictObject(nameListFields).meta({ id: 'NameList' });
 
 const hostResult = z.strictObject({
   reboot: z
-    .enum(['done', 'not-due', 'not-decidable', 'not-planned'])
+    .enum(['done', 'not-due', 'not-decidable', 'not-planned', 'window-closed'])
     .nullable()
     .describe(
-      'Null until the host has rebooted, or its reboot was skipped. not-decidable: it may have been due. not-planned: it is due, but the plan announced none.',
+      'Null until the host has rebooted, or its reboot was skipped. not-decidable: it may have been due. not-planned: it is due, but the plan announced none. window-closed: the maintenance window ended first.',
     ),
   installation: z
     .strictObject({

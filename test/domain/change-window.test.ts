@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { isWithinWindow, findNextOpening } from '../../src/domain/policy/change-window.ts';
+import { isWithinWindow, findNextOpening, findWindowEnd } from '../../src/domain/policy/change-window.ts';
 import type { ChangeWindow } from '../../src/domain/observation/cluster-config.ts';
 import { formatAccessDenied } from '../../src/messages/access.ts';
 
@@ -69,4 +69,16 @@ test.each<[string, ChangeWindow, string, string | null]>([
 ])('finds the next opening: %s', (_name, window, now, expected) => {
   const at = findNextOpening(window, Date.parse(now));
   expect(at === null ? null : new Date(at).toISOString()).toBe(expected?.replace('Z', '.000Z') ?? null);
+});
+
+test.each([
+  ['the same day', { from: '02:00', to: '06:10' }, '2027-03-02T02:07:30Z', '2027-03-02T06:10:00Z'],
+  ['the next day', { from: '22:00', to: '02:00' }, '2027-03-02T23:00:00Z', '2027-03-03T02:00:00Z'],
+  ['whole days', { from: '00:00', to: '24:00', days: ['sat', 'sun'] }, '2027-03-06T08:00:00Z', '2027-03-08T00:00:00Z'],
+  ['a skipped hour', { to: '02:30', timezone: 'Europe/Berlin' }, '2027-03-28T00:10:00Z', '2027-03-28T01:00:00Z'],
+  ['a closed window', { from: '02:00', to: '06:00' }, '2027-03-02T07:00:00Z', null],
+  ['a window that never closes', { from: '00:00', to: '24:00' }, '2027-03-02T07:00:00Z', null],
+])('findWindowEnd: %s', (_, fields, at, end) => {
+  const window = { days: ['mon', 'tue', 'wed', 'thu', 'fri', 'sat', 'sun'], from: '01:00', timezone: 'UTC', ...fields };
+  expect(findWindowEnd(window, Date.parse(at))).toBe(end === null ? null : Date.parse(end));
 });

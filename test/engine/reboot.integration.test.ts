@@ -193,12 +193,8 @@ test('finishes the current member but starts no other once the maintenance windo
     timezone: 'UTC',
   };
   await start({ findCluster: () => ({ ...aCluster(), changeWindow }) }).start(RUN);
-  const paused = await run();
-  expect(paused.explanation.map(({ code }) => code)).toEqual([
-    'outside-window',
-    'left-changed',
-    'others-kept-out',
-    'decide',
-  ]);
+  const ended = await run();
+  expect(ended.state).toBe('succeeded');
+  expect(ended.explanation).toContainEqual({ code: 'window-closed', members: ['m2', 'm3'] });
   expect(changes).toEqual(CHANGES.slice(0, 3));
 });

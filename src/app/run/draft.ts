@@ -30,7 +30,7 @@ import { buildOpenIncidentRequest, type IncidentDetails } from '../incident/inci
 import { listCardAddresses } from '../routing/card-addresses.ts';
 import { replyWithCardLink } from '../routing/card-link.ts';
 import { buildActionRecord } from '../button-tokens/action-token.ts';
-import { saveRecommendation } from './recommendation.ts';
+import { loadDurationForecast, saveRecommendation } from './recommendation.ts';
 import { getApprovalTerms } from '../../domain/policy/policy.ts';
 import type { RolloutCardContext, UpgradeCardContext } from '../../procedures/procedure.ts';
 
@@ -114,7 +114,8 @@ function storeDraft(deps: Writing<AppDeps>, draft: DraftRun, submission: PlanSub
   const drafted = deps.tx.draftRun(draft);
   if (!drafted.ok) return drafted;
   const { recommended, alternatives } = planned;
-  saveRecommendation(deps.tx, run, { recommended, alternatives, rollout, ...(upgrade && { upgrade }) });
+  const duration = loadDurationForecast(deps.store, planned.plan);
+  saveRecommendation(deps.tx, run, { recommended, alternatives, rollout, duration, ...(upgrade && { upgrade }) });
   const joined = incident === null || incident.isRoutine ? null : deps.store.findOpenIncident(draft.run.cluster);
   if (joined !== null)
     updateIncidentRecord(deps, joined, (owned, record) => takeProblems(owned, record, listRepairable(record)));

@@ -3,10 +3,12 @@
  * be rendered at any time. The record is written before the run, and is ignored if the run is never created.
  */
 import * as z from 'zod';
+import { isHostMaintenance } from '../../domain/common/operation-names.ts';
 import { STRATEGIES } from '../../domain/common/strategy-names.ts';
 import type { RunId } from '../../domain/common/ids.ts';
 import { parseJson } from '../../domain/common/json.ts';
-import type { Alternative } from '../../domain/plan/plan.ts';
+import type { Alternative, Plan } from '../../domain/plan/plan.ts';
+import { type DurationForecast, forecastDuration } from '../../domain/run/duration-forecast.ts';
 import { META_KEYS } from '../../ports/meta-keys.ts';
 import type { Store, Transaction } from '../../ports/store.ts';
 import { STORED_MEMBER, lenientArray } from '../context/stored-schemas.ts';
@@ -18,6 +20,7 @@ export interface Recommendation {
   /** Present only for upgrades. */
   readonly upgrade?: UpgradeCardContext;
   readonly rollout?: RolloutCardContext | undefined;
+  readonly duration?: DurationForecast | null | undefined;
 }
 
 const SESSION = z.object({
@@ -37,9 +40,21 @@ const RECOMMENDATION = z.object({
     })
     .exactOptional(),
   rollout: z.object({ after: z.string().exactOptional(), warnings: z.array(z.string()) }).exactOptional(),
+  duration: z.object({ durationMs: z.number(), basis: z.string().nullable() }).nullable().exactOptional(),
 });
 
 const NO_RECOMMENDATION: Recommendation = { recommended: false, alternatives: [] };
+
+/** How many of a cluster's successful runs are searched for the times of its hosts. */
+const MAX_TIMED_RUNS = 10;
+
+export function loadDurationForecast(store: Store, plan: Plan): DurationForecast | null {
+  if (!isHostMaintenance(plan.strategy)) return null;
+  return forecastDuration(
+    plan,
+    store.listRuns({ cluster: plan.cluster, states: ['succeeded'], limit: MAX_TIMED_RUNS }),
+  );
+}
 
 export function saveRecommendation(tx: Transaction, run: RunId, recommendation: Recommendation): void {
   tx.setMeta(META_KEYS.recommendation(run), JSON.stringify(recommendation));

@@ -37,6 +37,7 @@ import { getApproverMentions, loadIncidentMentions } from './mentions.ts';
 import { findRecommendation } from './recommendation.ts';
 import { renderEntry, type RenderDeps } from './render-entry.ts';
 import { buildRunActions } from './run-actions.ts';
+import { describeWindow } from './start-time.ts';
 import { findDaemonBackTime } from '../../domain/run/steps.ts';
 import { listProblems } from '../../domain/problems/record.ts';
 import { isOnlyLossOfSight } from '../../domain/problems/sightings.ts';
@@ -262,7 +263,8 @@ export async function loadPlanView(deps: RenderDeps, run: Run, platform: Platfor
     approvers,
     missingLink: cluster === undefined ? null : findRequesterLink(cluster, run, circumstances),
     ...(windowOpensAt !== null && { windowOpensAt }),
-    windowZone: cluster?.changeWindow?.timezone,
+    duration: renewal === undefined ? recommendation.duration : null,
+    ...describeWindow(cluster, run.plan, now),
     now,
     // The button gives an ordinary approval.
     actions:

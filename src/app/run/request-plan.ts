@@ -29,8 +29,9 @@ import { inspectCluster, type ClusterInspection } from '../status/inspect-cluste
 import { planningPolicy } from '../status/probe-cluster.ts';
 import { submitForApproval, activeRunRefusal, type PlanSubmission } from './draft.ts';
 import { buildPlanFiles } from './plan-files.ts';
+import { loadDurationForecast } from './recommendation.ts';
 import { loadRolloutContext } from './rollout-context.ts';
-import { resolveStartTime } from './start-time.ts';
+import { describeWindow, resolveStartTime } from './start-time.ts';
 import { expireOverdueRuns } from './visible-runs.ts';
 import type { ClusterObservation } from '../../domain/observation/observation.ts';
 import { getApprovalTerms } from '../../domain/policy/policy.ts';
@@ -174,7 +175,8 @@ async function showDryRun(
     reason,
     approvals: [],
     ...getApprovalTerms(cluster, planned.plan),
-    windowZone: cluster.changeWindow?.timezone,
+    duration: loadDurationForecast(ctx.deps.store, planned.plan),
+    ...describeWindow(cluster, planned.plan, ctx.deps.clock.nowMs()),
     now: ctx.deps.clock.nowMs(),
     actions: [],
   };

@@ -1,9 +1,11 @@
 /** Resolves `--at` to the start time of a run: a time, or the cluster's next maintenance window. */
+import type { PlanView } from '../../chat/views/plan.ts';
+import { isHostMaintenance } from '../../domain/common/operation-names.ts';
 import { err, ok, type Result } from '../../domain/common/result.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import { parseTimeOrDuration } from '../../domain/time/parse-time.ts';
 import type { Plan } from '../../domain/plan/plan.ts';
-import { findNextOpening } from '../../domain/policy/change-window.ts';
+import { findNextOpening, findWindowEnd } from '../../domain/policy/change-window.ts';
 import { checkChangeWindow } from '../../domain/policy/policy.ts';
 import { DAY_MS } from '../../domain/time/units.ts';
 import type { RenderedMessage } from '../../ports/chat.ts';
@@ -50,6 +52,17 @@ export function resolveStartTime({ cluster, at, now }: StartTimeRequest): Result
 /** Returns the `--at` value with which a plan keeps its start time when it is made again. */
 export function repeatStartTime({ startsAt }: Pick<Plan, 'startsAt'>): string | null {
   return startsAt === undefined ? null : clockTime(startsAt);
+}
+
+/** Returns what a plan's card says about the maintenance window in which it would start. */
+export function describeWindow(
+  cluster: ClusterConfig | undefined,
+  { startsAt, strategy }: Plan,
+  now: number,
+): Pick<PlanView, 'windowZone' | 'windowEndsAt'> {
+  const window = cluster?.changeWindow ?? null;
+  const endsAt = window !== null && isHostMaintenance(strategy) ? findWindowEnd(window, startsAt ?? now) : null;
+  return { windowZone: window?.timezone, windowEndsAt: endsAt };
 }
 
 function resolveWindowStart(

@@ -17,6 +17,7 @@ import {
 import { listPlannedInstances } from '../../domain/plan/planned-instances.ts';
 import { listCalledMembers, splitCodeHash, type CompiledStep, type PlanStep } from '../../domain/plan/step.ts';
 import type { InvalidatedApproval } from '../../domain/policy/approval-validity.ts';
+import type { DurationForecast } from '../../domain/run/duration-forecast.ts';
 import type { ApprovalRecord } from '../../domain/run/run.ts';
 import type { MissingLink } from '../../domain/timeline/access-params.ts';
 import { formatInvalidatedApprovals } from '../../messages/access.ts';
@@ -33,7 +34,7 @@ import {
 } from '../../messages/cards/plan.ts';
 import { formatStrategySummary } from '../../messages/cards/values.ts';
 import { isoTime, formatMinutes, formatWindowTime, clockTime } from '../../text/time.ts';
-import { listAll, toSentence, truncateTitle } from '../../text/grammar.ts';
+import { joinSentences, listAll, toSentence, truncateTitle } from '../../text/grammar.ts';
 import { formatMissingLinkNote } from '../../messages/people.ts';
 import { formatPlan, type PlanText } from '../../messages/plans/index.ts';
 import { formatCommandNote, formatStageTitle } from '../../messages/plans/stages.ts';
@@ -88,6 +89,9 @@ export interface PlanView {
   readonly windowOpensAt?: number;
   /** The time zone of the cluster's maintenance window, if it has one. */
   readonly windowZone?: string | undefined;
+  /** When that window closes, if that would end the run. */
+  readonly windowEndsAt?: number | null;
+  readonly duration?: DurationForecast | null | undefined;
   /** The title of the worst alert, if the run is part of an incident. */
   readonly outage?: string | undefined;
   /** The time of rendering, in ms since the epoch. */
@@ -172,6 +176,7 @@ export function planDetailMessage(view: PlanView, listSql: ListStepSql): Message
     ...requestBlocks(view),
     summaryBlock([
       ...startFields(view),
+      ...durationFields(view),
       ...summarizeLosses(plan),
       ...summarizePlan(plan).slice(0, 1),
       [PLAN_CARD.downtime(), planText.outage],
@@ -214,7 +219,7 @@ export function approvalCardBlocks(view: PlanView): readonly Block[] {
   return [
     ...criticalWarningBlocks(plan),
     ...requestBlocks(view),
-    summaryBlock([...startFields(view), ...summarizePlan(plan, upgrade, rollout?.warnings)]),
+    summaryBlock([...startFields(view), ...durationFields(view), ...summarizePlan(plan, upgrade, rollout?.warnings)]),
   ];
 }
 
@@ -231,6 +236,19 @@ function startFields(view: PlanView): readonly (readonly [string, string])[] {
   return startsAt === undefined
     ? []
     : [[PLAN_CARD.starts(), PLAN_CARD.startTime(formatInWindowZone(view, startsAt), view.plan, view.rollout?.after)]];
+}
+
+function durationFields({ duration, windowEndsAt, plan, now, windowZone = 'UTC' }: PlanView): readonly SummaryLine[] {
+  if (duration == null) return [];
+  const startsAt = plan.startsAt ?? now;
+  const window =
+    windowEndsAt == null
+      ? null
+      : PLAN_CARD.windowEnd(
+          formatWindowTime(windowEndsAt, startsAt, windowZone),
+          startsAt + duration.durationMs > windowEndsAt,
+        );
+  return [[PLAN_CARD.duration(), joinSentences(PLAN_CARD.expectedDuration(duration), window)]];
 }
 
 function formatInWindowZone({ now, windowZone = 'UTC' }: PlanView, at: number): string {

@@ -23,6 +23,7 @@ const LEFTOVERS: ReadonlySet<RunEvent['code']> = new Set([
   'update-suspected',
   'kernel-unused',
   'reboot-left',
+  'window-closed',
   'copies-left',
   'quorum-unfinished',
   'host-not-back',

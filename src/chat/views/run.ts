@@ -236,7 +236,7 @@ function outcomeBlocks(run: Run, now: number): readonly Block[] {
 }
 
 function leavesWorkOpen({ code: event }: RunEvent): boolean {
-  return event === 'not-in-step' || event === 'kernel-unused' || event === 'reboot-left';
+  return ['not-in-step', 'kernel-unused', 'reboot-left', 'window-closed'].includes(event);
 }
 
 function hasRebootedNothing(run: Run): boolean {

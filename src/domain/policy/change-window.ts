@@ -4,7 +4,7 @@
  */
 import type { ChangeWindow, Weekday } from '../observation/cluster-config.ts';
 import { getUtcOffset } from '../time/time-zone.ts';
-import { MINUTE_MS } from '../time/units.ts';
+import { DAY_MS, MINUTE_MS } from '../time/units.ts';
 
 const WEEK: readonly Weekday[] = ['sun', 'mon', 'tue', 'wed', 'thu', 'fri', 'sat'];
 const MINUTES_PER_DAY = 24 * 60;
@@ -45,6 +45,20 @@ export function findNextOpening(window: ChangeWindow, now: number): number | nul
     if (opening !== undefined) return opening;
   }
   throw new Error(`change window never opens: ${JSON.stringify(window)}`);
+}
+
+/** Returns when the window that is open at this time closes (ms UTC). Null if it is closed, or never closes. */
+export function findWindowEnd(window: ChangeWindow, at: number): number | null {
+  if (!isWithinWindow(window, at)) return null;
+  let end = at - (at % MINUTE_MS);
+  while (isWithinWindow(window, end)) {
+    if (end - at > WEEK.length * DAY_MS) return null;
+    const { minute } = toLocalTime(window.timezone, end);
+    const untilEnd = (parseTimeOfDay(window.to) - minute + MINUTES_PER_DAY) % MINUTES_PER_DAY || MINUTES_PER_DAY;
+    // Daylight saving time can close the window early, but begins only on a quarter of an hour.
+    end += Math.min(untilEnd, 15 - (minute % 15)) * MINUTE_MS;
+  }
+  return end;
 }
 
 function toLocalTime(timezone: string, atMs: number): LocalTime {

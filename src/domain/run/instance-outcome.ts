@@ -9,6 +9,7 @@ import type { InstanceRef } from '../observation/maintenance-facts.ts';
 import type { ClusterObservation } from '../observation/observation.ts';
 import { listSkippedMembers, readProcedure } from '../plan/plan.ts';
 import type { RebootTypes } from '../plan/operations/evacuation.ts';
+import type { UpdateHostsTypes } from '../plan/operations/host-updates.ts';
 import type { SkipReason } from '../timeline/run-details.ts';
 import { listMovedInstances } from './host-progress.ts';
 import { readHostResult } from './host-results.ts';
@@ -16,6 +17,7 @@ import { listStillEvacuated } from './instance-causes.ts';
 import { groupHistories, type RunInstanceRecord, isStoppedByStep, isStoppedByUser } from './instance-record.ts';
 import { isEnded, type Run } from './run.ts';
 import { listAffectedMembers, listRunSteps, type RunStep } from './steps.ts';
+import { listHostsLeft, listUntouchedHosts } from './window-end.ts';
 
 type Members = readonly string[];
 /** `isWanted`: it ran before or is to be started. `on` is empty if the plan promises nothing. */
@@ -132,14 +134,19 @@ export function readAchievedProcedure(run: Run): PlannedProcedure {
   return { ...procedure, details: { ...procedure.details, rescued } };
 }
 
-function withoutSkippedHosts<Details extends RebootTypes['details']>(details: Details, { steps }: Run): Details {
+function withoutSkippedHosts<Details extends RebootTypes['details'] & Partial<UpdateHostsTypes['details']>>(
+  details: Details,
+  run: Run,
+): Details {
   const listSkipped = (why: SkipReason): readonly MemberName[] =>
-    memberNames(details.hosts).filter((member) => readHostResult(steps, member).reboot === why);
+    memberNames(details.hosts).filter((member) => readHostResult(run.steps, member).reboot === why);
   const notNeeded = [...details.notNeeded, ...listSkipped('not-due')];
   const needUnknown = [...(details.needUnknown ?? []), ...listSkipped('not-decidable')];
-  const skipped = new Set([...notNeeded, ...needUnknown, ...listSkipped('not-planned')]);
+  const skipped = new Set([...notNeeded, ...needUnknown, ...listSkipped('not-planned'), ...listHostsLeft(run)]);
   const hosts = details.hosts.filter(({ member }) => !skipped.has(member));
-  return { ...details, hosts, notNeeded, needUnknown };
+  const untouched = listUntouchedHosts(run);
+  const updates = details.updates?.filter(({ member }) => !untouched.includes(member));
+  return { ...details, hosts, notNeeded, needUnknown, ...(updates && { updates }) };
 }
 
 /** A plan can be days old, so it promises nothing for an instance that was stopped before the run, or by a user since. */

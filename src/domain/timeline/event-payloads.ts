@@ -343,6 +343,8 @@ interface OutcomeEvents {
   'rebooted-for': { readonly hosts: readonly (RebootCause & { readonly member: MemberName })[] };
   /** These hosts need a reboot that the plan did not announce. */
   'reboot-left': RunEventFields['rebooted-for'] & { readonly cluster: ClusterName };
+  /** The maintenance window ended before these hosts were finished. */
+  'window-closed': { readonly members: readonly MemberName[] };
   'not-in-step': {
     readonly title: string;
     readonly next: string;

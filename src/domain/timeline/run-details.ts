@@ -140,8 +140,11 @@ export type Rejection =
   /** Lockstep sent a script in `shell` access mode, but its key can only run `lockstep-member`. */
   | { readonly reason: 'forced-command' };
 
-/** `not-decidable`: it is unknown whether a reboot was due. `not-planned`: one was, but the plan announced none. */
-export type SkipReason = 'not-due' | 'not-decidable' | 'not-planned';
+/**
+ * `not-decidable`: it is unknown whether a reboot was due. `not-planned`: one was, but the plan announced none.
+ * `window-closed`: the maintenance window ended first.
+ */
+export type SkipReason = 'not-due' | 'not-decidable' | 'not-planned' | 'window-closed';
 
 export type StepNote = CallNote & {
   /** Set if the step has called other members than its own. It lists those that are not done, and the note is the first's. */

@@ -9,6 +9,7 @@ import { listUnrevertedChanges } from '../../domain/run/unreverted-changes.ts';
 import { listManualOverrides } from '../../domain/run/manual-override.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { withoutSkippedStages } from '../../domain/run/skipped-stages.ts';
+import { listHostsLeft } from '../../domain/run/window-end.ts';
 import { reportInstanceChanges } from '../../domain/verification/instance-changes.ts';
 import { formatFindingName } from '../../advice/finding-advice.ts';
 import { formatMeasuredDowntime } from '../../messages/runs/downtime.ts';
@@ -57,7 +58,11 @@ export async function completeVerifiedRun(context: RunContext, { run, snapshot }
   const instances = compareInstances(run, snapshot.observation, record);
   const changes = reportInstanceChanges({ ...run, plan: withoutSkippedStages(run) }, evidence);
   const remaining = reportRemainingProblem(run.plan, diagnosis);
-  const boots = [...reportRebootCauses(context, run), ...reportUnusedKernels(run, snapshot.observation)];
+  const boots = [
+    ...reportRebootCauses(context, run),
+    ...reportUnusedKernels(run, snapshot.observation),
+    ...reportHostsLeft(run),
+  ];
   const summary = [
     ...buildVerifiedSummary(context, { ...run, explanation: instances }, holdsRefreshes),
     ...instances,
@@ -108,6 +113,11 @@ function buildVerifiedSummary({ cluster }: RunContext, run: Run, holdsRefreshes:
   const without = givenUp?.member ?? null;
   const summary: RunEvent = { code: 'verified', ready, all: cluster.members.length, without, holdsRefreshes };
   return givenUp === undefined ? [summary] : [summary, { code: 'text', text: formatExcludedFollowUp(givenUp) }];
+}
+
+function reportHostsLeft(run: Run): readonly RunEvent[] {
+  const members = listHostsLeft(run);
+  return members.length === 0 ? [] : [{ code: 'window-closed', members }];
 }
 
 function reportDowntime(run: Run): readonly RunEvent[] {

@@ -15,7 +15,7 @@ import { findPollLimitMs } from '../../domain/plan/step-table.ts';
 import { awaitGate, type ClosedGate, showWait, type SkippedGate } from './gate.ts';
 import { compareWithRecord, recordInstances } from './compare-instances.ts';
 import { findOutdatedCheck } from './outdated-check.ts';
-import { skipStages } from './skip-stages.ts';
+import { skipRemainingHosts, skipStages } from './skip-stages.ts';
 
 /**
  * Maximum number of times a step is sent. For a read-only step, the limit applies to consecutive attempts by one
@@ -42,6 +42,7 @@ export async function runSteps(
   const results = await Promise.all(steps.map((step) => runStep(context, run, step)));
   const gate = results.find((result) => typeof result !== 'string');
   if (gate?.kind === 'skipped' && stage !== undefined) return skipStages(context, stage, gate.reasons);
+  if (gate?.kind === 'window-closed') return skipRemainingHosts(context);
   if (gate?.kind === 'closed') return gate;
   if (results.includes('deferred')) return { kind: 'deferred' };
   return { kind: results.every((result) => result === 'done') ? 'done' : 'incomplete' };
@@ -90,7 +91,7 @@ async function attemptStep(context: RunContext, initialRun: Run, step: Step, isF
     }
     if (tries > 0) await keepTimersAhead(context, run);
     const gate = await awaitGate(context, run, step);
-    if (gate.kind === 'closed' || gate.kind === 'skipped') return gate;
+    if (gate.kind !== 'open' && gate.kind !== 'interrupted') return gate;
     const intended = gate.kind === 'open' ? await recordIntent(context, run, step) : null;
     if (intended === null) {
       if (isForced && tries === 0) context.stepsToRepeat.add(step.key);

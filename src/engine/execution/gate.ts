@@ -54,11 +54,10 @@ export interface ClosedGate {
   readonly why: readonly RunEvent[];
 }
 
-/** The hosts of the step's stage do not reboot. */
-export interface SkippedGate {
-  readonly kind: 'skipped';
-  readonly reasons: ReadonlyMap<MemberName, SkipReason>;
-}
+/** The hosts of the step's stage do not reboot, or the maintenance window has closed for all remaining hosts. */
+export type SkippedGate =
+  | { readonly kind: 'skipped'; readonly reasons: ReadonlyMap<MemberName, SkipReason> }
+  | { readonly kind: 'window-closed' };
 
 type GateResult =
   /** With `isExplained`, the card says what the step will wait for, until the caller clears that. */
@@ -121,6 +120,7 @@ export async function awaitGate(context: RunContext, run: Run, step: Step): Prom
     }
     if (isCheckpoint && closedAt === undefined) {
       const why = await checkPermission(context, run, { scope: 'all', at: deps.clock.nowMs() });
+      if (why?.code === 'outside-window') return { kind: 'window-closed' };
       if (why !== null) return { kind: 'closed', why: [why] };
     }
     const blockers = findBlockers(context, run, step, input);

@@ -4,6 +4,8 @@ import { lxdCommand, richText } from '../../domain/common/rich-text.ts';
 import type { PatchParams } from '../../domain/plan/step-kinds.ts';
 import { listDeadMembers, requiresBreakGlass, type Plan, removesFailedJoin } from '../../domain/plan/plan.ts';
 import { coversLaterInstances } from '../../domain/plan/planned-instances.ts';
+import type { DurationForecast } from '../../domain/run/duration-forecast.ts';
+import { formatMinutes } from '../../text/time.ts';
 import { inflect, listAll, plural } from '../../text/grammar.ts';
 import { isOperation } from '../../domain/common/operation-names.ts';
 import { formatPlanLabel, formatRunAction } from './values.ts';
@@ -97,6 +99,11 @@ export const PLAN_CARD = {
   repairByHand: (cluster: string) =>
     richText`To repair by hand, reject this plan and follow ${lxdCommand(`explain ${cluster}`)}.`,
   starts: () => 'Starts',
+  duration: () => 'Duration',
+  expectedDuration: ({ durationMs, basis }: DurationForecast) =>
+    `About ${formatMinutes(durationMs)}${basis === null ? ' (estimated)' : `, based on run ${basis}`}.`,
+  windowEnd: (at: string, isTooEarly: boolean) =>
+    `The window closes at ${at}${isTooEarly ? ', so some hosts may be left for the next one' : ''}.`,
   downtime: () => 'Downtime',
   asPlanned: () => 'The plan, as of the request:',
   instances: () => 'Instances',

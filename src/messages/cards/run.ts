@@ -12,6 +12,7 @@ import {
   STEP_STATES_WORST_FIRST,
   getWorstStepState,
 } from '../../domain/run/steps.ts';
+import { listHostsLeft } from '../../domain/run/window-end.ts';
 import { lowercaseFirst, listAll } from '../../text/grammar.ts';
 import { formatStageTitle } from '../plans/stages.ts';
 import { findPauseCause, formatPaused, formatStaleCause, listPauseEvents } from '../runs/stop-cause.ts';
@@ -76,7 +77,8 @@ export function formatPausedStep(run: Run, state: StepState): string {
 
 function formatSuccess(run: Run): string {
   const procedure = readAchievedProcedure(run);
-  return getMessages(procedure).success(procedure, run.plan);
+  const left = listHostsLeft(run).length;
+  return `${getMessages(procedure).success(procedure, run.plan)}${left === 0 ? '' : `, ${left} left for the next window`}`;
 }
 
 function formatApproved(run: Run): string {

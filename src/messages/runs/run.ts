@@ -485,6 +485,8 @@ const EVENT_MESSAGES: EventFormatters<SentenceCode> = {
   'kernel-unused': ({ hosts }) => formatUnusedKernels(hosts),
   'rebooted-for': formatRebootedFor,
   'reboot-left': formatRebootLeft,
+  'window-closed': ({ members }) =>
+    `The maintenance window closed before the run had finished ${listTruncated(members)}. Lockstep requests the rest for the next window.`,
   'not-in-step': ({ title, isHealthy }) => `${isHealthy ? '' : 'The cluster is not healthy yet. '}${title}.`,
   vouched: ({ by, steps }) =>
     `Marked as done by ${by}, not verified by Lockstep: ${steps.map(({ id, member }) => `${id} on ${member}`).join(', ')}.`,

@@ -180,6 +180,7 @@ function formatResult(note: StepNote, formatAnswer: (answer: ScriptAnswer) => st
     case 'counted':
       return `${plural(note.updates.length, 'update')} still pending`;
     case 'skipped':
+      if (note.why === 'window-closed') return 'skipped, because the maintenance window had closed';
       if (note.why === 'not-planned') return 'skipped, because the plan announced no reboot';
       return note.why === 'not-due'
         ? 'skipped, because no reboot was due'

@@ -127,6 +127,7 @@ const RUN_LINES: { readonly [C in RunEvent['code']]?: LineFormatter<C> } = {
       run === undefined ? null : formatMeasuredDowntime(run),
       run === undefined ? null : formatInstanceFate(run),
       ...details.flatMap((one) => (one.code === 'instances' ? formatInstanceOutcome(one) : [])),
+      ...details.flatMap((one) => (one.code === 'window-closed' ? formatDetails([one], run) : [])),
       open === undefined || open.isHealthy === true ? null : 'The cluster is not healthy yet',
       open === undefined ? null : shorten(open.title),
     );

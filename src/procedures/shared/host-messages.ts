@@ -89,7 +89,9 @@ export function formatEvacuatedHosts({ hosts }: RebootDetails): string | null {
   return evacuated.length === 0 ? null : `Already evacuated, and not restored: ${listTruncated(evacuated)}.`;
 }
 
-export function formatSkippedReboot(listSkipped: (why: SkipReason) => readonly string[]): string {
+export function formatSkippedReboot(
+  listSkipped: (why: Exclude<SkipReason, 'window-closed'>) => readonly string[],
+): string {
   const notDue = listSkipped('not-due');
   const undecidable = listSkipped('not-decidable');
   const unplanned = listSkipped('not-planned');
@@ -99,6 +101,8 @@ export function formatSkippedReboot(listSkipped: (why: SkipReason) => readonly s
     unplanned.length === 0 ? null : `A reboot is due on ${listTruncated(unplanned)}, but the plan announced none.`,
   );
 }
+
+export const WINDOW_CLOSED = 'The maintenance window has closed, so the run begins no further host.';
 
 /** Says which hosts the run may reboot, if that depends on whether a reboot is due. */
 export function formatRebootForecast(details: RebootDetails): string {

@@ -4,6 +4,7 @@ import { getPackaging } from '../../domain/observation/packaging.ts';
 import type { UpdateHostsTypes } from '../../domain/plan/operations/host-updates.ts';
 import { type HostResult, listUnusedKernels, type NameList, readHostResult } from '../../domain/run/host-results.ts';
 import type { Run } from '../../domain/run/run.ts';
+import { listHostsLeft } from '../../domain/run/window-end.ts';
 import { joinSentences, listAll, listTruncated, plural } from '../../text/grammar.ts';
 import type { RefusalMessages } from '../../text/refusal-messages.ts';
 import type { ProcedureMessages } from '../procedure.ts';
@@ -138,6 +139,7 @@ function formatResult({ updates }: UpdateDetails, run: Run): string {
   const isComplete =
     hosts.every(({ pending, reboot }) => pending?.count === 0 && reboot !== 'not-planned') &&
     gaps.length === 0 &&
+    listHostsLeft(run).length === 0 &&
     listUnusedKernels(run).length === 0;
   return [...lines, ...(isComplete ? ['Nothing is pending.'] : [])].join('\n');
 }
@@ -163,6 +165,7 @@ export const REBOOT_OUTCOMES: Readonly<Record<NonNullable<HostResult['reboot']>,
   'not-due': 'no reboot was due',
   'not-decidable': 'not rebooted, because Lockstep cannot tell whether the running kernel is current',
   'not-planned': 'not rebooted, because the plan announced no reboot',
+  'window-closed': 'not rebooted, because the maintenance window had closed',
 };
 
 function listOutcomes(hosts: readonly HostOutcome[]): readonly string[] {
