@@ -84,6 +84,7 @@ const HINTS: Readonly<Record<Suggestion['hint'], string>> = {
   fence: 'If the member is lost for good, power its host off or fence it',
   fix: 'Resolve the reason above',
   'stop-in-place': 'To stop the instances in place instead of moving them, run',
+  'package-names': 'Correct the name. To list the pending updates, run',
   'left-out': 'Remove what keeps those packages back, or update them separately. To check afterward, run',
   hold: "To install only the other updates, hold those packages or the kernel's metapackage with apt-mark hold, and run",
   'by-name': 'To reboot anyway, run',

@@ -10,6 +10,7 @@ import type { RunEvent } from '../domain/timeline/event-payloads.ts';
 import type { StepNote } from '../domain/timeline/run-details.ts';
 import { extendTimeout } from '../domain/observation/cluster-config.ts';
 import type { MemberCall } from '../domain/plan/member-call.ts';
+import { getStepTraits } from '../domain/plan/step-table.ts';
 import type { StepParamsOf } from '../domain/plan/step-type.ts';
 import { listCalledMembers, type PlanStep } from '../domain/plan/step.ts';
 import type { Run } from '../domain/run/run.ts';
@@ -212,7 +213,9 @@ async function send(
   member = step.member,
 ): Promise<SendResult> {
   const timeoutMs = computeExecTimeoutMs(context, step);
-  const outcome = await exec(context, { member }, { call, timeoutMs, startWithinMs: timeoutMs - step.timeoutMs });
+  const { needsNewConnection } = getStepTraits(step.call.kind);
+  const request = { call, timeoutMs, startWithinMs: timeoutMs - step.timeoutMs };
+  const outcome = await exec(context, { member }, { ...request, ...(needsNewConnection && { needsNewConnection }) });
   const rejection = findRejection(context.cluster, step.call.kind, outcome);
   if (rejection === null || outcome.kind !== 'exited') return readOutcome(context, step, outcome);
   const note = { code: 'rejected', rejection, hasNeverRun: !mayHaveRun(requireStepRecord(run, step)) } as const;

@@ -313,6 +313,8 @@ const hostUpdates = z
       leftOut: z.array(
         z.strictObject({ name: text, security: z.boolean(), reason: z.enum(LEFT_OUT_REASONS), obstacle }),
       ),
+      removals: names.describe('The packages of the old kernels that go before a new one is installed.'),
+      restarts: names.describe('The services that are expected to be restarted, unless the host reboots.'),
       failedSources: names.describe('The sources that could not be fetched, so their updates are unknown.'),
       hasSecuritySource: z
         .boolean()
@@ -326,17 +328,19 @@ const nameList = z.strictObject(nameListFields).meta({ id: 'NameList' });
 
 const hostResult = z.strictObject({
   reboot: z
-    .enum(['done', 'not-due', 'not-decidable', 'not-planned', 'window-closed'])
+    .enum(['done', 'not-due', 'not-decidable', 'not-planned', 'window-closed', 'excluded'])
     .nullable()
     .describe(
-      'Null until the host has rebooted, or its reboot was skipped. not-decidable: it may have been due. not-planned: it is due, but the plan announced none. window-closed: the maintenance window ended first.',
+      'Null until the host has rebooted, or its reboot was skipped. not-decidable: it may have been due. not-planned: it is due, but the plan announced none. window-closed: the maintenance window ended first. excluded: --no-reboot or --only has ruled it out.',
     ),
+  restarted: names.describe('The services that were restarted.'),
   installation: z
     .strictObject({
       installed: count,
       present: nameList.describe('Approved packages that already had their version or a later one.'),
       skipped: nameList.describe('Approved packages that apt has held or kept back since.'),
       kept: nameList.describe("The packages' versions of the changed configuration files that were kept."),
+      removed: nameList.describe('The packages of the old kernels that were purged.'),
     })
     .nullable()
     .describe('Null unless the host has reported a finished installation.'),

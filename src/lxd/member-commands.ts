@@ -2,7 +2,7 @@
  * The commands that the member program calls, each with the Debian or Ubuntu package that provides it. The probe
  * reports which of them are missing, and a test compares this list with the program. `snap`, `lxd`, `lxc` and the tools that install
  * Debian packages are omitted because the packaging is checked separately, `find` and `chown` because only `update-hosts` needs them and every Debian system has them, `nsenter` because it is installed with `flock`, `unsquashfs` because it is installed with snapd, `ss` because it
- * is installed with the `ip` that OVN networks need, `zpool`, `zfs`, `lvs`, `dmsetup` and `modinfo` because the daemon has them wherever a pool needs them, and `sudo` because the probe cannot start without it where it is needed.
+ * is installed with the `ip` that OVN networks need, `zpool`, `zfs`, `lvs`, `dmsetup` and `modinfo` because the daemon has them wherever a pool needs them, `sshd` because it is called only where it runs, and `sudo` because the probe cannot start without it where it is needed.
  */
 export interface MemberCommand {
   readonly name: string;

@@ -2,8 +2,10 @@
  * Builds the calls that stage an upgrade or host updates on a member and remove them again, and the call that finds open
  * LXD client sessions. Their code is in `member/commands`. They are not plan steps, and each can safely be sent again at any time.
  */
+import type { RunId } from '../domain/common/ids.ts';
 import type { StagingType } from '../domain/common/operation-names.ts';
 import type { MemberCall } from '../domain/plan/member-call.ts';
+import type { UpdateSelection } from '../domain/plan/operations/host-updates.ts';
 import { buildCall } from './call.ts';
 import { getCodeHash } from './program.ts';
 import { formatRevisionOrVersion } from './snap-arguments.ts';
@@ -25,13 +27,13 @@ export function buildStageCall(revision: string): MemberCall {
   return buildCall('stage', { revision: target, timeout: STAGING_TIMEOUT_S, code: getCodeHash() });
 }
 
-export function buildStageUpdatesCall(options: {
-  readonly isSecurityOnly: boolean;
-  readonly isPreview: boolean;
-}): MemberCall {
+export function buildStageUpdatesCall({ options, run, keep }: UpdateSelection): MemberCall {
   return buildCall('stage-updates', {
-    security: options.isSecurityOnly ? 'yes' : undefined,
-    preview: options.isPreview ? 'yes' : undefined,
+    run: run ?? undefined,
+    keep,
+    security: options.security && 'yes',
+    only: options.only,
+    except: options.except,
     timeout: STAGING_TIMEOUT_S,
     code: getCodeHash(),
   });
@@ -47,8 +49,12 @@ export function buildCancelStagingCall(): MemberCall {
 }
 
 /** The call names no code hash, so that it also works with an older program. */
-export function buildUnstageCall(type: StagingType): MemberCall {
-  return buildCall(type === 'upgrade' ? 'unstage' : 'unstage-updates', { timeout: UNSTAGE_TIMEOUT_S });
+export function buildUnstageCall(type: StagingType, keep: readonly RunId[] = []): MemberCall {
+  return buildCall(type === 'upgrade' ? 'unstage' : 'unstage-updates', { keep, timeout: UNSTAGE_TIMEOUT_S });
+}
+
+export function buildCancelUpdatesCall(run: RunId): MemberCall {
+  return buildCall('unstage-updates', { run, timeout: UNSTAGE_TIMEOUT_S });
 }
 
 export function buildSessionsCall(): MemberCall {

@@ -87,9 +87,11 @@ const BUILDERS: { readonly [K in StepKind]: (params: StepParamsOf<K>) => CallArg
     databases: databases.map((name) => (name === 'northbound' ? 'nb' : 'sb')),
     wait: formatWaitSeconds(waitS),
   }),
-  'verify-updates': ({ sha256 }) => ({ sha256: requireSha256(sha256) }),
+  'verify-updates': ({ run, sha256 }) => ({ run: run && requireRunId(run), sha256: requireSha256(sha256) }),
   'install-updates': ({ run, sha256 }) => ({ run: requireRunId(run), sha256: requireSha256(sha256) }),
-  'tidy-updates': () => ({}),
+  'restart-services': ({ run, unlessReboot }) => ({ run: requireRunId(run), 'unless-reboot': unlessReboot && 'yes' }),
+  'check-login': () => ({}),
+  'tidy-updates': ({ run }) => ({ run: run && requireRunId(run) }),
   'site-check': ({ run, name, waitS }) => ({ run: requireRunId(run), name, limit: formatWaitSeconds(waitS) }),
   evacuate: ({ run, stops }) => ({ run: requireRunId(run), stop: stops }),
   reboot: ({ run, bootId }) => {

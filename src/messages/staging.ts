@@ -157,12 +157,12 @@ function formatUpdateStagingFailure(member: MemberName, staging: StagingFailure)
     case 'usr-full':
       return `${member} does not have enough free space in ${values['place'] ?? '/var/cache'}${formatMissingSpace(values)}.`;
     case 'boot-full':
-      return `/boot on ${member} has no room for the new kernel${formatMissingSpace(values)}. Remove old kernels, for example with "apt autoremove --purge".`;
+      return `/boot on ${member} has no room for the new kernel${formatMissingSpace(values)}. That counts the old kernels that apt would remove. Purge another kernel that /boot has, but not the running one.`;
     case 'in-use':
     case 'updates-busy':
       return `${member} is still staging or installing the updates of an earlier request. Wait for that to end.`;
     default:
-      return `The updates could not be staged in /var/cache/lockstep-updates on ${member} (${reason}).`;
+      return `The updates could not be staged in /var/cache on ${member} (${reason}).`;
   }
 }
 

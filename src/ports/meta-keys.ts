@@ -58,6 +58,8 @@ export const META_KEYS = {
   /** The same two for the packages of `update-hosts`. */
   updatesStagedUntil: (cluster: ClusterName) => `updates-staged:${cluster}`,
   updatesStagingCard: (cluster: ClusterName) => `updates-staging-card:${cluster}`,
+  /** The runs whose staged updates the last cleanup has kept, joined by commas. */
+  updatesKept: (cluster: ClusterName) => `updates-kept:${cluster}`,
 
   /** The cluster, run or incident that a chat message is about, unless the message is a stored card. */
   threadSubject: (platform: string, channel: string, message: string) => `thread:${platform}:${channel}:${message}`,

@@ -1,9 +1,9 @@
 /** Stages files on members before a run is planned. */
-import type { MemberName } from '../domain/common/ids.ts';
+import type { MemberName, RunId } from '../domain/common/ids.ts';
 import type { StagingType } from '../domain/common/operation-names.ts';
 import type { ClusterConfig } from '../domain/observation/cluster-config.ts';
 import type { ClientSession, StagingStatus } from '../domain/observation/snap-updates.ts';
-import type { StagedUpdates } from '../domain/plan/operations/host-updates.ts';
+import type { StagedUpdates, UpdateSelection } from '../domain/plan/operations/host-updates.ts';
 
 export interface StagingRequest {
   readonly cluster: ClusterConfig;
@@ -17,11 +17,8 @@ interface UpgradeStaging extends StagingRequest {
   readonly revisions: ReadonlyMap<MemberName, string>;
 }
 
-interface UpdateStaging extends StagingRequest {
+interface UpdateStaging extends StagingRequest, UpdateSelection {
   readonly members: readonly MemberName[];
-  readonly isSecurityOnly: boolean;
-  /** The members only select their updates. */
-  readonly isPreview: boolean;
 }
 
 export interface Stager {
@@ -31,6 +28,6 @@ export interface Stager {
   stageUpdates(request: UpdateStaging): Promise<StagedUpdates>;
   /** Lists the open LXD client sessions, and the members that could not be checked. */
   sessions(cluster: ClusterConfig): Promise<readonly ClientSession[]>;
-  /** Removes the staged files. Returns the members on which some may remain. */
-  unstage(cluster: ClusterConfig, type: StagingType): Promise<readonly MemberName[]>;
+  /** Removes the staged files, except the updates of the runs in `keep`. Returns the members on which some may remain. */
+  unstage(cluster: ClusterConfig, type: StagingType, keep?: readonly RunId[]): Promise<readonly MemberName[]>;
 }

@@ -25,6 +25,8 @@ interface ExecLimits {
    * be read-only.
    */
   readonly yields?: boolean;
+  /** Logs in again. The open connection stays in use if that fails, because it may be the only way into the host. */
+  readonly needsNewConnection?: boolean;
 }
 
 export interface ExecOutput {

@@ -9,7 +9,7 @@ import type { ClusterConfig, Member } from '../domain/observation/cluster-config
 import type { MaintenanceObservation, Reading } from '../domain/observation/maintenance-facts.ts';
 import type { MemberCall } from '../domain/plan/member-call.ts';
 import { buildCall, extendCall } from '../lxd/call.ts';
-import { parseInstalledPackages, parseMaintenanceFacts } from '../lxd/parse/maintenance.ts';
+import { parseAutomaticReboot, parseInstalledPackages, parseMaintenanceFacts } from '../lxd/parse/maintenance.ts';
 import type { ProbeParts } from '../lxd/parse/part.ts';
 import { parseRemovalFacts } from '../lxd/parse/removal.ts';
 import { parseVolumeSizes } from '../lxd/parse/volume-sizes.ts';
@@ -34,6 +34,8 @@ export interface MaintenanceReader {
   ): Promise<MaintenanceObservation>;
   /** Never rejects because of the member. */
   readPackages(cluster: ClusterConfig, member: MemberName): Promise<Reading<InstalledPackages>>;
+  /** Whether unattended-upgrades may reboot the host, or null if it is not installed. Never rejects because of the member. */
+  readAutomaticReboot(cluster: ClusterConfig, member: Member): Promise<Reading<boolean | null>>;
 }
 
 /** Enough for connecting and two Ceph commands of 15 s each, and for the 20,000 records that a removal may list. */
@@ -59,6 +61,10 @@ export function createMaintenanceReader(deps: ReaderDeps): MaintenanceReader {
       if (member === undefined) throw new Error(`${name} is not a member of ${cluster.name}`);
       const parts = await readParts(deps, cluster, member, buildCall('installed-packages'));
       return parts.ok ? parseInstalledPackages(parts.value) : parts;
+    },
+    async readAutomaticReboot(cluster, member) {
+      const parts = await readParts(deps, cluster, member, buildCall('automatic-reboot'));
+      return parts.ok ? parseAutomaticReboot(parts.value) : parts;
     },
   };
 }

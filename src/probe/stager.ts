@@ -2,8 +2,7 @@
  * Stages an upgrade or host updates on members, and removes them again. The stager uses its own connections, because a
  * download takes minutes and must not delay probes or runs. A download is resumed if its connection breaks.
  */
-import type { MemberName } from '../domain/common/ids.ts';
-import type { StagingType } from '../domain/common/operation-names.ts';
+import type { MemberName, RunId } from '../domain/common/ids.ts';
 import { err, ok, type Result } from '../domain/common/result.ts';
 import type { ClusterConfig, Member } from '../domain/observation/cluster-config.ts';
 import type { ClientSession, StagingFailure, StagingStatus } from '../domain/observation/snap-updates.ts';
@@ -12,6 +11,7 @@ import type { HostUpdates } from '../domain/plan/operations/host-updates.ts';
 import { parseStagedUpdates } from '../lxd/parse/staged-updates.ts';
 import {
   buildCancelStagingCall,
+  buildCancelUpdatesCall,
   buildSessionsCall,
   buildStageCall,
   buildStageUpdatesCall,
@@ -30,6 +30,9 @@ export interface StagerDeps {
   readonly connect: () => Transport;
   readonly timers: Timers;
 }
+
+/** An upgrade, or the updates of a run. A preview has no run. */
+type Subject = { readonly kind: 'upgrade' } | { readonly kind: 'updates'; readonly run: RunId | null };
 
 export interface ClosableStager extends Stager {
   /** Closes all connections. Operations in progress end shortly with `no-answer`. */
@@ -79,21 +82,21 @@ export function createStager({ connect, timers }: StagerDeps): ClosableStager {
 
   async function pollProgress(
     { cluster, onProgress, aborted }: StagingRequest,
-    type: StagingType,
+    subject: Subject,
     state: Map<MemberName, StagingStatus>,
     finished: AbortSignal,
   ): Promise<void> {
     await withTransport(async (transport) => {
       while ((await timers.sleep(PROGRESS_POLL_MS, finished)) === 'elapsed') {
         const downloading = cluster.members.filter(({ name }) => state.get(name)?.kind === 'under-way');
-        if (aborted?.aborted === true) {
-          const call = type === 'upgrade' ? buildCancelStagingCall() : buildUnstageCall(type);
+        const call = aborted?.aborted === true ? buildCancelCall(subject) : null;
+        if (call !== null) {
           const cancel = { call, timeoutMs: COMMAND_TIMEOUT_MS };
           await Promise.all(downloading.map((member) => transport.exec(toSshTarget(cluster, member), cancel)));
           continue;
         }
         // Only an upgrade reports how far its download is.
-        const asked = type === 'upgrade' ? downloading : [];
+        const asked = subject.kind === 'upgrade' ? downloading : [];
         const results = await Promise.all(
           asked.map((member) => fetchProgress(transport, toSshTarget(cluster, member))),
         );
@@ -109,7 +112,7 @@ export function createStager({ connect, timers }: StagerDeps): ClosableStager {
   /** Sends each member its call, in parallel. The answers are in the order of the configuration. */
   async function stageOnMembers(
     request: StagingRequest,
-    type: StagingType,
+    subject: Subject,
     calls: ReadonlyMap<MemberName, MemberCall>,
   ): Promise<readonly (readonly [MemberName, StagingAnswer])[]> {
     const { cluster, onProgress } = request;
@@ -117,7 +120,7 @@ export function createStager({ connect, timers }: StagerDeps): ClosableStager {
     for (const name of calls.keys()) state.set(name, { kind: 'under-way', bytes: 0, of: 0 });
     const finished = new AbortController();
     const signal = AbortSignal.any([closing.signal, ...(request.aborted === undefined ? [] : [request.aborted])]);
-    const polling = pollProgress(request, type, state, finished.signal);
+    const polling = pollProgress(request, subject, state, finished.signal);
     const answers = await withTransport((transport) =>
       Promise.all(
         cluster.members.map(async (member) => {
@@ -150,20 +153,20 @@ export function createStager({ connect, timers }: StagerDeps): ClosableStager {
   return {
     async stage(request) {
       const calls = new Map([...request.revisions].map(([member, revision]) => [member, buildStageCall(revision)]));
-      const answers = await stageOnMembers(request, 'upgrade', calls);
+      const answers = await stageOnMembers(request, { kind: 'upgrade' }, calls);
       return new Map(answers.map(([member, { status }]) => [member, status]));
     },
     async stageUpdates(request) {
       const calls = new Map(request.members.map((member) => [member, buildStageUpdatesCall(request)]));
-      const answers = await stageOnMembers(request, 'update-hosts', calls);
+      const answers = await stageOnMembers(request, { kind: 'updates', run: request.run }, calls);
       return new Map(answers.map(([member, answer]) => [member, toHostUpdates(member, answer)]));
     },
     async sessions(cluster) {
       const results = await runOnAllMembers(cluster, buildSessionsCall());
       return results.flatMap(toClientSessions);
     },
-    async unstage(cluster, type) {
-      const results = await runOnAllMembers(cluster, buildUnstageCall(type));
+    async unstage(cluster, type, keep) {
+      const results = await runOnAllMembers(cluster, buildUnstageCall(type, keep));
       return results.flatMap(({ member, result }) => {
         const isRemoved = result?.kind === 'said' && (result.status === 'done' || result.status === 'already');
         return isRemoved ? [] : [member];
@@ -185,6 +188,11 @@ interface StagingAnswer {
   readonly outcome: ExecOutcome;
   readonly result: StepResult | null;
   readonly status: StagingStatus;
+}
+
+function buildCancelCall(subject: Subject): MemberCall | null {
+  if (subject.kind === 'upgrade') return buildCancelStagingCall();
+  return subject.run === null ? null : buildCancelUpdatesCall(subject.run);
 }
 
 function toHostUpdates(

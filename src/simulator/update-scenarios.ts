@@ -11,6 +11,7 @@ export const UPDATES = {
     { name: 'tzdata', version: '2026b-1', isSecurity: false },
   ],
   library: [{ name: 'libssl3t64', version: '3.0.13-2', isSecurity: true }],
+  openssh: [{ name: 'openssh-server', version: '9.6p1-4', isSecurity: true, source: 'openssh' }],
   kernel: [
     { name: 'linux-image-generic', version: '6.8.0-83', isSecurity: true, needs: 'linux-image-6.8.0-83-generic' },
     { name: 'linux-image-6.8.0-83-generic', version: '6.8.0-83', isSecurity: true },
@@ -39,6 +40,14 @@ export const UPDATE_SCENARIOS: readonly Scenario[] = [
     name: 'updates-pending',
     summary: 'a healthy cluster whose hosts have pending updates; those of m1 and m2 need a reboot',
     play: offerUpdates,
+  },
+  {
+    name: 'urgent-fix',
+    summary: 'like updates-pending, and all hosts also have a fix of OpenSSH, for which a restart is enough',
+    play(actions) {
+      offerUpdates(actions);
+      for (const name of actions.names) offerPackages(actions.member(name), UPDATES.openssh);
+    },
   },
   {
     name: 'update-locked',

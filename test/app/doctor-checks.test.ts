@@ -2,6 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { runDoctorChecks } from '../../src/app/status/doctor-checks.ts';
 import { doctorData } from '../../src/chat/views/doctor.ts';
+import { err, ok } from '../../src/domain/common/result.ts';
 import type { ClusterObservation, Reachability } from '../../src/domain/observation/observation.ts';
 import { aCluster } from '../support/observation/cluster.ts';
 import { withProgram } from '../support/observation/program.ts';
@@ -44,6 +45,22 @@ test('names a curl that cannot connect to a working daemon', async () => {
   const observation = buildObservation({ members: threeMemberSpecs({}, { m2: { facts: { isCurlBlocked: true } } }) });
   expect(await listProblems(observation)).toMatchObject([
     { target: 'prod/m2', id: 'commands', state: 'fail', next: expect.stringContaining('AppArmor') },
+  ]);
+});
+
+test('fails for a host that unattended-upgrades may reboot, and warns if that is unknown', async () => {
+  const observation = buildObservation({ members: threeMemberSpecs({ facts: { aptStamp: 'stamp' } }) });
+  const readings = { m1: ok(true), m2: ok(null), m3: err('E: Syntax error') };
+  const deps = {
+    localChecks: async () => [],
+    prober: { probe: async () => observation },
+    maintenance: { readAutomaticReboot: async (_cluster, { name }) => readings[name] },
+    releases: RELEASES,
+  };
+  const checks = await runDoctorChecks(deps, [aCluster()], () => undefined);
+  expect(checks.filter(({ id }) => id === 'automatic-reboot')).toMatchObject([
+    { target: 'prod/m1', state: 'fail', next: expect.stringContaining('Automatic-Reboot') },
+    { target: 'prod/m3', state: 'warn', detail: 'E: Syntax error' },
   ]);
 });
 

@@ -6,7 +6,7 @@ import { readIncusState, setUnit } from '../support/member/incus-member.ts';
 import { hasProgram } from '../support/runner/programs.ts';
 
 const RUN = 'r123abc';
-const STAGED = 'var/cache/lockstep-updates';
+const STAGED = `var/cache/lockstep-updates-${RUN}`;
 const SECURITY = { suite: 'stable-security' };
 const FAIL = '[ -e "$DPKG_ROOT/fixed" ] || { echo "Error! Bad return status for module build" >&2; exit 1; }';
 
@@ -43,7 +43,7 @@ function runService(member, unit, pid, mapping) {
 describe.skipIf(!hasProgram('apt-get'))('staging host updates', () => {
   test('lists each package with its versions and the hash of its file, and installs nothing', () => {
     const member = createMember();
-    runService(member, '/system.slice/ssh.service', 700, '/lib/libssl.so.3');
+    runService(member, '/system.slice/dbus.service', 700, '/lib/libssl.so.3');
     const staged = member.stage();
     const hash = member.must(`sha256sum ${STAGED}/archives/libssl3_*.deb`).slice(0, 64);
     expect(staged).toEqual({
@@ -188,7 +188,7 @@ describe.skipIf(!hasProgram('apt-get'))('staging host updates', () => {
   ])('refuses with %s', (reason, arrange) => {
     const member = createMember();
     arrange(member);
-    expect(member.call('stage-updates', { security: 'yes' })).toMatchObject({ reason });
+    expect(member.call('stage-updates', { run: RUN, security: 'yes' })).toMatchObject({ reason });
     expect(member.root.has(`${STAGED}/manifest`)).toBe(false);
   });
 
@@ -228,7 +228,7 @@ describe.skipIf(!hasProgram('apt-get'))('installing host updates', () => {
     const member = createMember();
     member.stage();
     member.must('rm -r repository');
-    expect(member.call('tidy-updates')).toEqual({ status: 'done', error: '' });
+    expect(member.call('tidy-updates', { run: RUN })).toEqual({ status: 'done', error: '' });
   });
 
   test('downgrades nothing, and skips a package that has since been held', () => {
@@ -292,7 +292,9 @@ describe.skipIf(!hasProgram('apt-get'))('installing host updates', () => {
     const staged = member.stage();
     member.must(`printf X | dd of="$(ls ${STAGED}/archives/tzdata_*)" bs=1 seek=1000 conv=notrunc`);
     const changed = { status: 'refused', reason: 'updates-changed', packages: 'tzdata' };
-    expect(member.call('verify-updates', { sha256: hashPackageList(staged.packages) })).toMatchObject(changed);
+    expect(member.call('verify-updates', { run: RUN, sha256: hashPackageList(staged.packages) })).toMatchObject(
+      changed,
+    );
     expect(install(member, staged)).toMatchObject(changed);
     expect(readVersion(member, 'libssl3')).toBe('1:3.0');
     expect(install(member, member.stage())).toMatchObject({ status: 'done', installed: '2' });

@@ -7,6 +7,7 @@ import { bootCluster } from '../../src/simulator/scenario-actions.ts';
 import { ok } from '../../src/domain/common/result.ts';
 import { createFakeLocks } from '../support/engine/fake-locks.ts';
 import { flushEventLoop } from '../engine/model/gates.ts';
+import { RESTART_FAULTS } from './model-updates.ts';
 import { callMember } from './model-steps.ts';
 import { addStagedPart, createStagingPorts } from './model-staging.ts';
 import { withRunHistory } from '../../src/app/status/run-history.ts';
@@ -128,6 +129,8 @@ function createMemberPorts(sites, { clock, sleep, advanceTo }) {
       const site = sites[target.member.host.split('.')[1]];
       const member = site.member(target.member.name);
       if (!isReachable(site, member)) return { kind: 'unreachable', reason: 'timed out' };
+      if (request.needsNewConnection && site.world.disk(member).read(RESTART_FAULTS.login) !== null)
+        return { kind: 'auth-failed', text: 'the key was refused' };
       const until = async (condition, seconds) => {
         const deadline = clock.nowMs() + seconds * 1000;
         while (!asModel(condition) && clock.nowMs() < deadline) await sleep(2000);
@@ -147,6 +150,7 @@ function createMemberPorts(sites, { clock, sleep, advanceTo }) {
             : { member, facts: ok(asModel(() => readMaintenanceFacts(world, find(member)))) },
         );
       },
+      readAutomaticReboot: async () => ok(null),
       readPackages: async ({ name }, member) => ok(readInstalledPackages(sites[name].member(member))),
     },
     raftLogs: {

@@ -39,7 +39,7 @@ export function createStagingPorts(
     stager: {
       sessions: async () => [],
       stageUpdates: (request) => stager.stageUpdates(request),
-      unstage: async (cluster, type) => (type === 'upgrade' ? [] : stager.unstage(cluster, type)),
+      unstage: async (cluster, type, keep) => (type === 'upgrade' ? [] : stager.unstage(cluster, type, keep)),
       async stage({ cluster, revisions }) {
         const { world, builds } = findSimulation(cluster);
         staged.add(world);

@@ -22,13 +22,15 @@ async function send(host: PackageHost, command: string, args = {}) {
 }
 
 async function stage(host: PackageHost, args = {}) {
-  const { stdout, result } = await send(host, 'stage-updates', args);
-  const { packages, leftOut } = parseStagedUpdates(stdout, result);
-  const sha256 = hashPackageList(packages);
+  const { stdout, result } = await send(host, 'stage-updates', { run: RUN, ...args });
+  const { packages, leftOut, removals, restarts, unmatchedNames } = parseStagedUpdates(stdout, result);
+  const sha256 = hashPackageList(packages, removals);
   return {
+    restarts,
+    unmatchedNames,
     packages: packages.map(({ sha256: _hash, ...rest }) => Object.values(rest).map(String).join(' ')),
     leftOut: leftOut.map((each) => Object.values(each).join(' ')),
-    verify: async () => (await send(host, 'verify-updates', { sha256 })).result,
+    verify: async () => (await send(host, 'verify-updates', { run: RUN, sha256 })).result,
     install: async (more = {}) => (await send(host, 'install-updates', { run: RUN, sha256, ...more })).result,
   };
 }
@@ -57,7 +59,7 @@ describe.skipIf(!hasProgram('apt-get')).for(Object.keys(HOSTS))('%s', (name) => 
       'kept-count': '1',
       kept: '/etc/sudoers.dpkg-dist',
     });
-    const tidied = await send(host, 'tidy-updates');
+    const tidied = await send(host, 'tidy-updates', { run: RUN });
     expect(tidied.result).toEqual({ status: 'done', counted: 'yes' });
     expect(parseRemainingUpdates(tidied.stdout).updates).toEqual([
       { name: 'ceph-common', isSecurity: true, obstacle: 'cluster' },
@@ -68,6 +70,21 @@ describe.skipIf(!hasProgram('apt-get')).for(Object.keys(HOSTS))('%s', (name) => 
     expect((await send(host, 'unstage-updates')).result).toEqual({ status: 'already' });
   });
 
+  test('selects by name, and tells a restart from a reboot', async () => {
+    const host = await open([...UPDATES.openssh, ...UPDATES.library, ...UPDATES.kernel]);
+    expect(await stage(host, { only: 'openssh,opensh' })).toMatchObject({
+      packages: ['openssh-server 9.6p1-3 9.6p1-4 true false'],
+      leftOut: ['libssl3t64 true not-named', 'linux-image-generic true not-named'],
+      restarts: ['ssh'],
+      unmatchedNames: ['opensh'],
+    });
+    expect(await stage(host, { except: 'linux,openssh-server' })).toMatchObject({
+      packages: ['libssl3t64 3.0.13-1 3.0.13-2 true true'],
+      leftOut: ['linux-image-generic true excepted', 'openssh-server true excepted'],
+      restarts: undefined,
+    });
+  });
+
   test('reports a failed DKMS build until a retry has finished it, and refuses a changed file', async () => {
     const host = await open(UPDATES.kernel);
     const { install, verify } = await stage(host);
@@ -75,7 +92,7 @@ describe.skipIf(!hasProgram('apt-get')).for(Object.keys(HOSTS))('%s', (name) => 
     const failure = { status: 'failed', reason: 'updates-dkms', error: expect.stringContaining('module~build') };
     expect(await install()).toMatchObject(failure);
     expect(await install({ mode: 'check' })).toMatchObject(failure);
-    expect((await send(host, 'stage-updates', { preview: 'yes' })).result.reason).toBe('dpkg-unfinished');
+    expect((await send(host, 'stage-updates')).result.reason).toBe('dpkg-unfinished');
     host.setDkmsFault(false);
     expect(await install()).toEqual({ status: 'done', installed: '2' });
     host.changeStagedFiles();

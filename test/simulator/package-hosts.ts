@@ -6,6 +6,7 @@ import { getPackages, offerPackages } from '../../src/simulator/model/packages.t
 import type { PackageOffer, SimulatedMember } from '../../src/simulator/model/types.ts';
 import type { World } from '../../src/simulator/model/world.ts';
 import { AptMember } from '../support/member/apt-member.ts';
+import { setUnit } from '../support/member/incus-member.ts';
 import { openCluster } from '../support/member/simulated-steps.ts';
 import { callMember } from './model-steps.ts';
 import { changeStagedPackages } from './model-updates.ts';
@@ -36,8 +37,10 @@ export async function openRealApt(offers: readonly PackageOffer[]): Promise<Pack
     if (name in installed) member.install(build(installed[name].version));
     if (changedFile !== undefined) root.put(changedFile, 'changed');
     if (installed[name]?.service !== undefined) {
-      root.put('proc/700/cgroup', `0::/system.slice/${installed[name].service}.service\n`);
-      root.put('proc/700/maps', `7f00-7f01 r-xp 00000000 08:01 42 ${library}\n`);
+      const pid = 700 + Object.keys(installed).indexOf(name);
+      setUnit(root, `${installed[name].service}.service`, 'active', pid);
+      root.put(`proc/${pid}/cgroup`, `0::/system.slice/${installed[name].service}.service\n`);
+      root.put(`proc/${pid}/maps`, `7f00-7f01 r-xp 00000000 08:01 42 ${library}\n`);
     }
     member.offer({
       ...build(version),
@@ -49,7 +52,7 @@ export async function openRealApt(offers: readonly PackageOffer[]): Promise<Pack
   return {
     call: async (call) => root.call(call),
     setDkmsFault: (isSet) => (isSet ? root.put('fault', '') : root.remove('fault')),
-    changeStagedFiles: () => void member.must('truncate -s 1 var/cache/lockstep-updates/archives/*.deb'),
+    changeStagedFiles: () => void member.must('truncate -s 1 var/cache/lockstep-updates-*/archives/*.deb'),
   };
 }
 
@@ -57,7 +60,7 @@ function openModel(world: World, member: SimulatedMember, offers: readonly Packa
   offerPackages(member, offers);
   return {
     setDkmsFault: (isSet) => void (member.faults.nextApt = isSet ? 'dkms' : undefined),
-    changeStagedFiles: () => changeStagedPackages(world.disk(member)),
+    changeStagedFiles: () => changeStagedPackages(world.disk(member), [RUN]),
   };
 }
 

@@ -81,7 +81,7 @@ export function createHostQueue(dependencies: HostQueueDeps): HostQueue {
     const { target, request } = exec;
     const envelope = buildEnvelope(request, target.ssh);
     if (isLate(exec)) return 'late';
-    const reused = reuseConnection(target);
+    const reused = request.needsNewConnection === true ? null : reuseConnection(target);
     if (reused !== null) {
       let result = await reused.run(envelope, output, signal);
       // sshd frees a closed session only after it has handled all packets that arrived together. With MaxSessions 1, it
@@ -94,6 +94,7 @@ export function createHostQueue(dependencies: HostQueueDeps): HostQueue {
     }
     const fresh = await connect(target, signal);
     if (!fresh.ok) return fresh.error;
+    dropConnection();
     cached = { connection: fresh.value, connectionKey: getConnectionKey(target) };
     log.debug('ssh connected', { member: target.member.name });
     return isLate(exec) ? 'late' : await fresh.value.run(envelope, output, signal);
@@ -112,7 +113,8 @@ export function createHostQueue(dependencies: HostQueueDeps): HostQueue {
     const isLoggedIn = (cached !== null && cached !== previous) || !output.isSilent();
     // Close the connection unless the command finished cleanly. Late output on a leftover channel would interfere with
     // the next command.
-    if (result.kind !== 'ended' || !result.complete) dropConnection();
+    const isUnused = request.needsNewConnection === true && cached === previous;
+    if (!isUnused && (result.kind !== 'ended' || !result.complete)) dropConnection();
     if (preempted.aborted && (result.kind !== 'ended' || !result.complete)) return null;
     if (exitedWithCode1(result) && output.isSilent()) output.addStderr(Buffer.from(formatNothingRan()));
     const outcome = toExecOutcome(result, timeoutSignal, (complete) => ({

@@ -36,7 +36,12 @@ export function withInterruptibleWaits(deps: AppDeps, stopping: AbortSignal): Ap
     ...deps,
     localChecks: guard(() => deps.localChecks()),
     prober: { probe: guard((...args) => prober.probe(...args)) },
-    ...(maintenance && { maintenance: { read: guard(maintenance.read.bind(maintenance)) } }),
+    ...(maintenance && {
+      maintenance: {
+        read: guard(maintenance.read.bind(maintenance)),
+        readAutomaticReboot: guard(maintenance.readAutomaticReboot.bind(maintenance)),
+      },
+    }),
     ...(raftLogs && { raftLogs: { read: guard(raftLogs.read.bind(raftLogs)) } }),
     ...(offers && { offers: { read: guard(offers.read.bind(offers)), channels: guard(offers.channels.bind(offers)) } }),
     ...(hostUpdates && { hostUpdates: { ...hostUpdates, renew: guard(hostUpdates.renew.bind(hostUpdates)) } }),

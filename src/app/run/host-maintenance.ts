@@ -1,6 +1,10 @@
 /** Implements `reboot` and `update-hosts`, which share their options. */
 import { requireMemberName } from '../../domain/common/ids.ts';
+import { unprefixedCommand } from '../../domain/common/rich-text.ts';
 import type { EvacuationMode } from '../../domain/plan/operations/evacuation.ts';
+import type { UpdateOptions } from '../../domain/plan/operations/host-updates.ts';
+import { parsePackageNames } from '../../domain/plan/operations/package-names.ts';
+import { formatPackageNamesError } from '../../text/package-names.ts';
 import { requireCluster } from '../context/cluster-lookup.ts';
 import type { CommandContext } from '../context/command-context.ts';
 import { replyWithProblem } from '../context/error-replies.ts';
@@ -16,11 +20,37 @@ export function requestHostMaintenance(
   ctx: CommandContext,
   name: 'reboot' | 'update-hosts',
   values: HostMaintenanceValues,
-  ownOptions: { readonly needed?: true; readonly security?: true },
+  ownOptions: { readonly needed?: true } & UpdateOptions,
 ): Promise<void> {
   const mode = parseEvacuationOptions(name, values);
   if (!mode.ok) return replyWithProblem(ctx, mode.error);
   const members = (values.members ?? []).map(requireMemberName);
   const options = { ...ownOptions, ...mode.value };
   return requestOperation(ctx, requireCluster(ctx.deps, values.cluster), { name, members, options }, values);
+}
+
+interface HostUpdateValues extends HostMaintenanceValues {
+  readonly security: boolean;
+  readonly only: string | null;
+  readonly except: string | null;
+  readonly 'no-reboot': boolean;
+}
+
+export function requestHostUpdate(ctx: CommandContext, values: HostUpdateValues): Promise<void> {
+  const lists: { only?: string; except?: string } = {};
+  for (const option of ['only', 'except'] as const) {
+    const typed = values[option];
+    if (typed === null) continue;
+    const names = parsePackageNames(typed);
+    if (!names.ok) {
+      const text = `Nothing was run, because --${option} ${formatPackageNamesError(names.error)}.`;
+      return replyWithProblem(ctx, { code: 'bad-argument', text, next: unprefixedCommand('help update-hosts') });
+    }
+    lists[option] = names.value.join();
+  }
+  return requestHostMaintenance(ctx, 'update-hosts', values, {
+    ...(values.security && { security: true }),
+    ...lists,
+    ...(values['no-reboot'] && { 'no-reboot': true }),
+  });
 }

@@ -1,4 +1,5 @@
 /** Implements the commands that request an operation, such as `hold` and `restart`. */
+import { requireRunId } from '../../domain/common/ids.ts';
 import { declaresDead, type Operation } from '../../domain/common/operation-names.ts';
 import type { OperationRequest } from '../../domain/plan/operations/requests.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
@@ -53,13 +54,20 @@ export async function requestOperation<N extends Operation>(
         ...(updates && { updates }),
       }),
   });
-  if (request.name !== 'update-hosts') return requestPlan(ctx, cluster, options, buildPlanning());
-  const proceed = (updates: StagedUpdates): Promise<void> => requestPlan(ctx, cluster, options, buildPlanning(updates));
+  if (!isHostUpdate(request)) return requestPlan(ctx, cluster, options, buildPlanning());
+  const run = requireRunId(ctx.deps.ids.runId());
+  const proceed = (updates: StagedUpdates): Promise<void> =>
+    requestPlan(ctx, cluster, options, { ...buildPlanning(updates), run });
   await requestPlan(ctx, cluster, options, {
     ...buildPlanning(),
+    run,
     stage: (inspection) =>
-      (dryRun ? previewUpdates : stageUpdates)(ctx, { inspection, request, refusalTitle, proceed }),
+      (dryRun ? previewUpdates : stageUpdates)(ctx, { inspection, request, run, refusalTitle, proceed }),
   });
+}
+
+function isHostUpdate(request: OperationRequest): request is OperationRequest<'update-hosts'> {
+  return request.name === 'update-hosts';
 }
 
 /** Reads what the operation needs beyond the probe, and plans it. */

@@ -4,6 +4,7 @@ import { buildReplanCommand } from '../../messages/cards/values.ts';
 import { requiresBreakGlass } from '../../domain/plan/plan.ts';
 import { listPlannedInstances } from '../../domain/plan/planned-instances.ts';
 import { canPlanAgain, canRetry, findApprovalRequest } from '../../domain/run/admission.ts';
+import { findRebootLeft } from '../../domain/run/host-results.ts';
 import {
   isScheduled,
   isEnded,
@@ -31,6 +32,7 @@ import {
   abortLabel,
 } from '../../messages/answers/buttons.ts';
 import { listStopConfirmations } from '../../messages/cards/plan.ts';
+import { formatRebootCommand } from '../../messages/runs/updated-hosts.ts';
 import { buildCommandActions, type CommandButton } from '../button-tokens/command-button.ts';
 import { deriveActionToken, type ButtonAction } from '../button-tokens/action-token.ts';
 import { declaresDead } from '../../domain/common/operation-names.ts';
@@ -45,8 +47,18 @@ export function buildRunActions(key: string, run: Run): readonly Action[] {
     token: deriveActionToken(key, meaning),
   }));
   const explain = { label: 'Explain', line: `explain ${run.cluster}`, style: 'primary' } as const;
-  const first = buildCommandActions(key, run.explanation?.at(-1)?.code === 'explain' ? [explain] : []);
+  const first = buildCommandActions(
+    key,
+    run.explanation?.at(-1)?.code === 'explain' ? [explain] : listRebootButtons(run),
+  );
   return [...first, ...buttons, ...buildCommandActions(key, infoButtons(run))];
+}
+
+function listRebootButtons(run: Run): readonly CommandButton[] {
+  const left = findRebootLeft(run);
+  if (left === undefined || left.scheduled !== undefined) return [];
+  const label = left.hasWindow ? 'Schedule reboot' : 'Plan reboot';
+  return [{ label, line: formatRebootCommand(left), style: 'primary' }];
 }
 
 /** Returns the read-only buttons of a run's card, which open its details, its timeline or the cluster status. */

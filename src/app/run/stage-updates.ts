@@ -1,6 +1,6 @@
 /** Has the hosts of an `update-hosts` request select and download their packages, and shows the progress. */
 import { stagedUpdatesMessage, stagingMessage } from '../../chat/views/staging.ts';
-import { memberNames, type MemberName } from '../../domain/common/ids.ts';
+import { memberNames, type MemberName, type RunId } from '../../domain/common/ids.ts';
 import { listStaleEntries } from '../../domain/diagnosis/health.ts';
 import type { StagingStatus } from '../../domain/observation/snap-updates.ts';
 import type { StagedUpdates } from '../../domain/plan/operations/host-updates.ts';
@@ -8,13 +8,15 @@ import { formatRequestCommand, type OperationRequest } from '../../domain/plan/o
 import { STAGING_CARD } from '../../messages/cards/staging.ts';
 import type { CommandContext } from '../context/command-context.ts';
 import { retainStagedFiles, saveStagingCard, STAGED_RETENTION_MS, whileStaging } from '../staged-snaps/cleanup.ts';
+import { listRunsWithUpdates, whileRequesting } from '../staged-snaps/needed-updates.ts';
 import type { ClusterInspection } from '../status/inspect-cluster.ts';
 import { buildAbortActions, endPreparation, renderAborted, runPreparation } from './preparations.ts';
 import { createProgressCard, type ProgressCard } from './progress-card.ts';
 
 interface UpdateStaging {
   readonly inspection: ClusterInspection;
-  readonly request: OperationRequest;
+  readonly request: OperationRequest<'update-hosts'>;
+  readonly run: RunId;
   readonly refusalTitle: string;
   /** Plans the request with what the hosts have staged, or have failed to. */
   readonly proceed: (updates: StagedUpdates) => Promise<void>;
@@ -30,10 +32,10 @@ export async function previewUpdates(ctx: CommandContext, staging: UpdateStaging
 
 export function stageUpdates(ctx: CommandContext, staging: UpdateStaging): Promise<void> {
   const { deps, address } = ctx;
-  const { inspection, request, refusalTitle } = staging;
+  const { inspection, request, run, refusalTitle } = staging;
   const { cluster } = inspection;
   const files = { cluster: cluster.name, type: 'update-hosts' } as const;
-  return runPreparation(ctx, cluster, refusalTitle, async (aborted) => {
+  const prepare = async (aborted: AbortSignal): Promise<void> => {
     const card = createProgressCard(ctx, inspection, (id) => saveStagingCard(deps.store, files, { address, id }));
     const updates = await whileStaging(deps, files, async () => {
       const staged = await stageOnHosts(ctx, staging, card, aborted);
@@ -49,13 +51,16 @@ export function stageUpdates(ctx: CommandContext, staging: UpdateStaging): Promi
     );
     await saveStagingCard(deps.store, files, null);
     if (!aborted.aborted) await staging.proceed(updates);
-  });
+  };
+  return runPreparation(ctx, cluster, refusalTitle, (aborted) =>
+    whileRequesting(deps.store, { cluster: cluster.name, run }, () => prepare(aborted)),
+  );
 }
 
 /** Without a signal, it is a preview. */
 function stageOnHosts(
   { deps }: CommandContext,
-  { inspection: { cluster, diagnosis }, request }: UpdateStaging,
+  { inspection: { cluster, diagnosis }, request, run }: UpdateStaging,
   card: ProgressCard,
   aborted: AbortSignal | null,
 ): Promise<StagedUpdates> {
@@ -70,8 +75,9 @@ function stageOnHosts(
   return deps.stager.stageUpdates({
     cluster,
     members: request.members.length === 0 ? all : request.members,
-    isSecurityOnly: 'security' in request.options,
-    isPreview: aborted === null,
+    options: request.options,
+    run: aborted === null ? null : run,
+    keep: listRunsWithUpdates(deps.store, cluster.name),
     onProgress,
     ...(aborted !== null && { aborted }),
   });

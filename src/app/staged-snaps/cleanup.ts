@@ -1,6 +1,6 @@
 /**
  * Tracks the files staged on members for an upgrade or a host update, and removes them after a rejection, expiry, abort,
- * refused plan or crash of Lockstep. They are removed only when no active run needs them and this process is not staging.
+ * refused plan or crash of Lockstep. They are removed only when no open run needs them and this process is not staging.
  */
 import * as z from 'zod';
 import type { ClusterName } from '../../domain/common/ids.ts';
@@ -12,6 +12,7 @@ import { META_KEYS } from '../../ports/meta-keys.ts';
 import type { Store } from '../../ports/store.ts';
 import type { AppDeps } from '../context/deps.ts';
 import { skipIfInterrupted } from '../context/interruption.ts';
+import { listRunsWithUpdates } from './needed-updates.ts';
 import { parseJson } from '../../domain/common/json.ts';
 import { STORED_PLATFORM } from '../context/stored-schemas.ts';
 import { acceptsGroup } from '../../domain/policy/member-access.ts';
@@ -121,17 +122,30 @@ export async function cleanUpStagedFiles(deps: Deps): Promise<void> {
 async function cleanUpCluster(deps: Deps, cluster: ClusterConfig, type: StagingType): Promise<void> {
   const { store, clock, stager, log } = deps;
   const files = { cluster: cluster.name, type };
-  const until = store.getMeta(getKeys(files).until);
-  if (stager === undefined || until === null || until === CLEARED || clock.nowMs() < Number(until)) return;
-  const open = store.listRuns({ cluster: cluster.name, states: OPEN_STATES });
-  if (open.some(({ strategy }) => strategy === type)) return;
+  if (stager === undefined || !isCleanupDue(deps, files)) return;
   await finalizeOrphanedCard(deps, files);
   const members = await listPermittedMembers(deps, cluster, type === 'upgrade' ? 'snap' : 'packages');
   const skipped = cluster.members.filter((member) => !members.includes(member)).map(({ name }) => name);
-  const remaining = [...skipped, ...(members.length === 0 ? [] : await stager.unstage({ ...cluster, members }, type))];
+  const keep = type === 'upgrade' ? [] : listRunsWithUpdates(store, cluster.name);
+  const failed = members.length === 0 ? [] : await stager.unstage({ ...cluster, members }, type, keep);
+  const remaining = [...skipped, ...failed];
   if (remaining.length > 0)
     log.info('staged files remain on some members; will retry', { cluster: cluster.name, left: remaining.join(', ') });
+  if (type === 'update-hosts') await store.setMeta(META_KEYS.updatesKept(cluster.name), keep.join());
   await store.setMeta(getKeys(files).until, remaining.length === 0 ? CLEARED : String(clock.nowMs() + RETRY_DELAY_MS));
+}
+
+/** An open upgrade needs all of its type's files. Host updates have a directory for each run. */
+function isCleanupDue({ store, clock }: Deps, files: StagedFiles): boolean {
+  const { cluster, type } = files;
+  const until = store.getMeta(getKeys(files).until);
+  const kept = type === 'upgrade' ? CLEARED : (store.getMeta(META_KEYS.updatesKept(cluster)) ?? CLEARED);
+  if (until === null || (until === CLEARED ? kept === CLEARED : clock.nowMs() < Number(until))) return false;
+  const open = store.listRuns({ cluster, states: OPEN_STATES }).filter(({ strategy }) => strategy === type);
+  if (type === 'upgrade') return open.length === 0;
+  // A member removes nothing while it installs.
+  if (open.some(({ state }) => state === 'running')) return false;
+  return until !== CLEARED || kept.split(',').some((run) => !open.some(({ id }) => id === run));
 }
 
 /** Returns the members that would accept the removal of staged files. Their access may have changed since staging. */

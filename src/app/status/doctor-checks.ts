@@ -4,6 +4,7 @@ import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import { MEMBER_COMMANDS } from '../../lxd/member-commands.ts';
 import { isSupported, type ClusterObservation, type MemberObservation } from '../../domain/observation/observation.ts';
 import {
+  AUTOMATIC_REBOOT,
   BLOCKED_CURL_HINT,
   formatClockSkewHint,
   formatInvalidLockFileHint,
@@ -31,7 +32,7 @@ const CLOCK_WARN_MS = 5_000;
 const CLOCK_FAIL_MS = 60_000;
 
 export async function runDoctorChecks(
-  deps: Pick<AppDeps, 'localChecks' | 'prober' | 'releases'>,
+  deps: Pick<AppDeps, 'localChecks' | 'maintenance' | 'prober' | 'releases'>,
   clusters: readonly ClusterConfig[],
   showProgress: (line: string) => void,
 ): Promise<readonly DoctorCheck[]> {
@@ -44,10 +45,13 @@ export async function runDoctorChecks(
   const checks = await Promise.all([
     deps.localChecks().finally(() => finish(DOCTOR_CARD.ownHost())),
     ...clusters.map(async (cluster) => {
-      const observation = await deps.prober.probe(cluster).finally(() => finish(cluster.name));
+      const observation = await deps.prober.probe(cluster);
+      const reboots = await Promise.all(observation.members.map((host) => checkAutomaticReboot(deps, cluster, host)));
+      finish(cluster.name);
       const diagnosis = runDiagnosisRules(observation, deps.releases);
       return [
         ...observation.members.flatMap((member) => checkMember(cluster, member)),
+        ...reboots.flat(),
         ...checkMemberList(cluster, observation, diagnosis),
         ...checkSources(cluster, diagnosis),
       ];
@@ -69,6 +73,29 @@ function checkMember(cluster: ClusterConfig, observed: MemberObservation): reado
     clockCheck(observed, target),
     lockCheck(observed, target),
     ...snapStoreCheck(observed, target),
+  ];
+}
+
+/** Returns no check for a host without unattended-upgrades. Other checks report a member that cannot be asked. */
+async function checkAutomaticReboot(
+  { maintenance }: Pick<AppDeps, 'maintenance'>,
+  cluster: ClusterConfig,
+  { member: name, facts }: MemberObservation,
+): Promise<readonly DoctorCheck[]> {
+  const member = cluster.members.find((each) => each.name === name);
+  if (
+    maintenance === undefined ||
+    member === undefined ||
+    facts?.aptStamp == null ||
+    facts.program?.isCurrent === false
+  )
+    return [];
+  const reading = await maintenance.readAutomaticReboot(cluster, member);
+  const check = { id: 'automatic-reboot', target: `${cluster.name}/${name}` };
+  if (!reading.ok) return [{ ...check, state: 'warn', detail: reading.error, next: AUTOMATIC_REBOOT.unread }];
+  if (reading.value === null) return [];
+  return [
+    reading.value ? { ...check, state: 'fail', ...AUTOMATIC_REBOOT.enabled } : { ...check, state: 'ok', next: null },
   ];
 }
 

@@ -24,7 +24,7 @@ export function plannedHostsData(plan: Plan): Pick<PlanData, 'hosts'> {
 
 export function hostResultsData(run: Run): Pick<RunData, 'hosts'> {
   const hosts = describeHosts(run.plan)?.map((host) => {
-    const { reboot, installation, pending: counted, remaining } = readHostResult(run.steps, host.member);
+    const { reboot, restarted, installation, pending: counted, remaining } = readHostResult(run.steps, host.member);
     const securityUpdates = remaining.updates
       .filter(({ isSecurity }) => isSecurity)
       .map(({ name, obstacle }) => ({ name, obstacle }));
@@ -33,7 +33,7 @@ export function hostResultsData(run: Run): Pick<RunData, 'hosts'> {
     const reverted = reversion === undefined ? null : { kernel: reversion.kernel, packages: reversion.packages };
     const unused = listUnusedKernels(run).find(({ member }) => member === host.member);
     const unusedKernel = unused === undefined ? null : { running: unused.running, installed: unused.installed };
-    return { ...host, result: { reboot, installation, pending, reverted, unusedKernel } };
+    return { ...host, result: { reboot, restarted, installation, pending, reverted, unusedKernel } };
   });
   return hosts === undefined ? {} : { hosts };
 }
@@ -41,7 +41,7 @@ export function hostResultsData(run: Run): Pick<RunData, 'hosts'> {
 export function updatesData({ operation }: Plan): Pick<PlanData, 'updates'> {
   if (operation === undefined || !('updates' in operation.details)) return {};
   const updates = operation.details.updates.map(
-    ({ member, packages, leftOut, hasSecuritySource, failedSources = [] }) => ({
+    ({ member, packages, leftOut, hasSecuritySource, removals = [], restarts = [], failedSources = [] }) => ({
       member,
       packages: packages.map(({ name, from, version, sha256, isSecurity }) => ({
         name,
@@ -56,6 +56,8 @@ export function updatesData({ operation }: Plan): Pick<PlanData, 'updates'> {
         reason,
         obstacle,
       })),
+      removals,
+      restarts,
       failedSources,
       hasSecuritySource,
     }),

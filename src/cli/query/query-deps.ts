@@ -19,6 +19,7 @@ import { META_KEYS } from '../../ports/meta-keys.ts';
 import type { Store } from '../../ports/store.ts';
 import type { Log } from '../../ports/system.ts';
 import type { Transport } from '../../ports/transport.ts';
+import type { MaintenanceReader } from '../../probe/maintenance-reader.ts';
 import type { MemberReader } from '../../probe/member-reader.ts';
 import { type BinaryCache, createProber, type MemberAnswer } from '../../probe/prober.ts';
 import { createFileBinaryCache } from './binary-cache.ts';
@@ -103,6 +104,8 @@ export async function createQueryDeps(
     (await import('../../probe/update-reader.ts')).createUpdateReader({ connect, ids });
   const loadReader = async (): Promise<MemberReader> =>
     (await import('../../probe/member-reader.ts')).createMemberReader({ connect, ids });
+  const loadMaintenance = async (): Promise<MaintenanceReader> =>
+    (await import('../../probe/maintenance-reader.ts')).createMaintenanceReader({ transport, ids });
   const deps: AppDeps = {
     // Roles do not apply: this user can read the SSH key or the database, and could choose any name in the console.
     clusters: config.clusters.map((cluster) => ({ ...cluster, roles: { ...cluster.roles, viewers: ['*'] } })),
@@ -119,8 +122,8 @@ export async function createQueryDeps(
       channels: async (...args) => (await loadOffers()).channels(...args),
     },
     maintenance: {
-      read: async (...args) =>
-        (await import('../../probe/maintenance-reader.ts')).createMaintenanceReader({ transport, ids }).read(...args),
+      read: async (...args) => (await loadMaintenance()).read(...args),
+      readAutomaticReboot: async (...args) => (await loadMaintenance()).readAutomaticReboot(...args),
     },
     reader: {
       instances: async (...args) => (await loadReader()).instances(...args),

@@ -59,7 +59,3 @@ export function isHostMaintenance(type: string | undefined): boolean {
 export const STAGING_TYPES = ['upgrade', 'update-hosts'] as const;
 /** The run types whose request downloads files to the members before it is planned. */
 export type StagingType = (typeof STAGING_TYPES)[number];
-
-export function stagesFiles(type: string): type is StagingType {
-  return STAGING_TYPES.some((each) => each === type);
-}

@@ -86,5 +86,6 @@ export const REFUSAL_CODES = [
   'evacuation-running',
   'site-check-unusable',
   'update-failed',
+  'unknown-package',
 ] as const;
 export type RefusalCode = (typeof REFUSAL_CODES)[number];

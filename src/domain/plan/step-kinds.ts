@@ -139,12 +139,16 @@ export type StepParams =
    * `isInService`, the member is treated as evacuated although it is in service.
    */
   | { readonly kind: 'restore'; readonly run: RunId; readonly waitS: number; readonly isInService?: true }
-  /** Check that the staged host updates are those with this `hashPackageList`. */
-  | { readonly kind: 'verify-updates'; readonly sha256: string }
+  /** Check that the staged host updates are those with this `hashPackageList`. A plan of 0.8.0 has no `run`. */
+  | { readonly kind: 'verify-updates'; readonly run?: RunId; readonly sha256: string }
   /** Install them while the instances keep running, and wait up to `waitS` for apt. */
   | { readonly kind: 'install-updates'; readonly run: RunId; readonly sha256: string; readonly waitS: number }
+  /** Restart the outdated services that no instance notices. With `unlessReboot`, not on a host that needs a reboot. */
+  | { readonly kind: 'restart-services'; readonly run: RunId; readonly unlessReboot?: true }
+  /** Check that the host accepts a new SSH connection. */
+  | { readonly kind: 'check-login' }
   /** Count the updates that are still pending, and remove the staged ones. */
-  | { readonly kind: 'tidy-updates' }
+  | { readonly kind: 'tidy-updates'; readonly run?: RunId }
   /** Call the site's own executable of this name, and kill it after `waitS`. */
   | { readonly kind: 'site-check'; readonly run: RunId; readonly name: SiteCheckName; readonly waitS: number }
   /**

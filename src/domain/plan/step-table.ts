@@ -409,7 +409,7 @@ export const STEP_TABLE: { readonly [K in StepKind]: StepTraits<StepParamsOf<K>>
     timeoutMs: ({ waitS }) => waitTimeoutMs({ waitS: waitS + OVN_COMMANDS_S }),
     mayFailTransiently: true,
   },
-  /** This step and the next two install a host's updates. */
+  /** This step and the next four install a host's updates. */
   'verify-updates': {
     group: 'packages',
     effect: 'read',
@@ -422,6 +422,21 @@ export const STEP_TABLE: { readonly [K in StepKind]: StepTraits<StepParamsOf<K>>
     leaves: 'own-report',
     ...POLLED,
     timeoutMs: () => UPDATES_TIMEOUT_MS,
+    mayFailTransiently: true,
+  },
+  'restart-services': {
+    group: 'packages',
+    effect: 'idempotent',
+    leaves: null,
+    timeoutMs: () => UPDATES_TIMEOUT_MS,
+    mayFailTransiently: true,
+  },
+  'check-login': {
+    group: 'any',
+    effect: 'read',
+    leaves: null,
+    timeoutMs: shortTimeoutMs,
+    needsNewConnection: true,
     mayFailTransiently: true,
   },
   'tidy-updates': {

@@ -81,6 +81,8 @@ export interface StepTraits<Params extends StepParams = StepParams> {
   readonly interruptsHost?: true;
   /** The files that the step leaves on a member contain the run ID, so they prove that this run executed the step. */
   readonly leavesRunArtifacts?: true;
+  /** The step tests the login, so an open connection must not carry it. */
+  readonly needsNewConnection?: true;
   /** The step is sent even if another installation has locked the member in the meantime. */
   readonly bypassesLock?: true;
   /**

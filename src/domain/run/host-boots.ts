@@ -4,16 +4,18 @@ import { findPendingKernel, isNewerKernel } from '../diagnosis/facts/kernels.ts'
 import { isRebootDue } from '../diagnosis/shared/failed-updates.ts';
 import type { BootKernels, HostBoot } from '../observation/failed-updates.ts';
 import type { ClusterObservation, MemberObservation } from '../observation/observation.ts';
+import { readHostResult } from './host-results.ts';
 import type { Run } from './run.ts';
 import { listAffectedMembers, listRunSteps, mayHaveRun, mayHaveTakenEffect, type RunStep } from './steps.ts';
 
-/** A host whose reboot was skipped keeps its last entry. */
+/** A host whose reboot was skipped keeps its last entry. So does one whose reboot is excluded, once it is updated. */
 export function advanceBoots(boots: readonly HostBoot[], run: Run, cluster: ClusterObservation): readonly HostBoot[] {
   const reboots = listReboots(run);
   return cluster.members.flatMap((host) => {
     const known = boots.find(({ member }) => member === host.member);
     const reboot = reboots.find(({ member }) => member === host.member);
-    if (reboot === undefined) return known ?? [];
+    if (reboot === undefined)
+      return (isAwaitingUpdate(run, host.member) ? readBootBefore(run, cluster, host, known) : known) ?? known ?? [];
     // The gate probes the host just before each attempt.
     const isAhead = !mayHaveRun(reboot.record) || (known !== undefined && known.bootId === host.facts?.bootId);
     if (isAhead) return readBootBefore(run, cluster, host, known) ?? known ?? [];
@@ -27,6 +29,14 @@ export function advanceBoots(boots: readonly HostBoot[], run: Run, cluster: Clus
 export function findBoot(run: Run, { boots }: ClusterObservation, host: MemberName): HostBoot | undefined {
   const isRebooting = listReboots(run).some(({ member }) => member === host);
   return isRebooting ? boots?.find(({ member }) => member === host) : undefined;
+}
+
+/** The installation's effect shows only after it, so this holds until the host's last step is done. */
+function isAwaitingUpdate(run: Run, host: MemberName): boolean {
+  if (readHostResult(run.steps, host).reboot !== 'excluded') return false;
+  return listRunSteps(run).some(
+    ({ call, member, record }) => member === host && call.kind === 'compare-instances' && record.state !== 'done',
+  );
 }
 
 function listReboots(run: Run): readonly RunStep[] {

@@ -39,13 +39,15 @@ const CLUSTER_STEPS: ReadonlySet<StepKind> = new Set([
   'tidy-updates',
 ]);
 
-/** Lists the hosts that the run may reboot, in the order of the plan. */
+const HOST_CHANGES: ReadonlySet<StepKind> = new Set(['install-updates', 'restart-services', 'reboot']);
+
+/** Lists the hosts that the run may update or reboot, in the order of the plan. */
 export function listHostProgress(run: Run): readonly HostProgress[] {
   const steps = listRunSteps(run);
   const turns = indexBy(steps, getSubject);
   const current = steps.find(({ record }) => record.state !== 'done');
-  const hosts = run.plan.stages.flatMap((stage) => stage.steps).filter(({ call }) => call.kind === 'reboot');
-  return hosts.map(({ member }) => {
+  const changes = run.plan.stages.flatMap((stage) => stage.steps).filter(({ call }) => HOST_CHANGES.has(call.kind));
+  return [...new Set(memberNames(changes))].map((member) => {
     const own = turns.get(member) ?? [];
     const isDone = (kind: StepKind): boolean =>
       own.some(({ call, record }) => call.kind === kind && record.state === 'done');

@@ -21,12 +21,16 @@ export interface Installation {
   readonly skipped: NameList;
   /** The package's versions of the changed configuration files that were kept. */
   readonly kept: NameList;
+  /** The packages of the old kernels that were purged. */
+  readonly removed: NameList;
 }
 
 export interface HostResult {
   readonly member: MemberName;
-  /** Null until the host has rebooted, or its reboot was skipped. */
-  readonly reboot: 'done' | SkipReason | null;
+  /** Null until the host has rebooted, or its reboot was skipped. `excluded`: the plan has no step for it. */
+  readonly reboot: 'done' | 'excluded' | SkipReason | null;
+  /** The services that were restarted and have stayed up. Untrusted member output. */
+  readonly restarted: readonly string[];
   /** Null unless the member has reported a finished installation. */
   readonly installation: Installation | null;
   /** What is pending after the run. Null if it was not counted. */
@@ -41,9 +45,11 @@ export function readHostResult(steps: readonly StepRecord[], member: MemberName)
   const findDone = (kind: StepKind): StepRecord | undefined =>
     steps.find((step) => step.member === member && getStepKind(step) === kind && step.state === 'done');
   const installed = readValues(findDone('install-updates'));
+  const hasRebootStep = steps.some((step) => step.member === member && getStepKind(step) === 'reboot');
   return {
     member,
-    reboot: readReboot(findDone('reboot')),
+    reboot: hasRebootStep ? readReboot(findDone('reboot')) : 'excluded',
+    restarted: readNames(readValues(findDone('restart-services')), 'restarted').names,
     installation:
       installed['installed'] === undefined
         ? null
@@ -52,6 +58,7 @@ export function readHostResult(steps: readonly StepRecord[], member: MemberName)
             present: readNames(installed, 'present'),
             skipped: readNames(installed, 'skipped'),
             kept: readNames(installed, 'kept'),
+            removed: readNames(installed, 'removed'),
           },
     ...readPending(findDone('tidy-updates')),
   };
@@ -72,6 +79,10 @@ function readPending(record: StepRecord | undefined): Pick<HostResult, 'pending'
 
 export function listUnusedKernels({ explanation }: Pick<Run, 'explanation'>): RunEvent<'kernel-unused'>['hosts'] {
   return explanation?.find((event) => event.code === 'kernel-unused')?.hosts ?? [];
+}
+
+export function findRebootLeft({ explanation }: Pick<Run, 'explanation'>): RunEvent<'reboot-left'> | undefined {
+  return explanation?.find((event) => event.code === 'reboot-left');
 }
 
 function readReboot(record: StepRecord | undefined): HostResult['reboot'] {

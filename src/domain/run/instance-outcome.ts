@@ -10,9 +10,8 @@ import type { ClusterObservation } from '../observation/observation.ts';
 import { listSkippedMembers, readProcedure } from '../plan/plan.ts';
 import type { RebootTypes } from '../plan/operations/evacuation.ts';
 import type { UpdateHostsTypes } from '../plan/operations/host-updates.ts';
-import type { SkipReason } from '../timeline/run-details.ts';
 import { listMovedInstances } from './host-progress.ts';
-import { readHostResult } from './host-results.ts';
+import { type HostResult, readHostResult } from './host-results.ts';
 import { listStillEvacuated } from './instance-causes.ts';
 import { groupHistories, type RunInstanceRecord, isStoppedByStep, isStoppedByUser } from './instance-record.ts';
 import { isEnded, type Run } from './run.ts';
@@ -138,11 +137,17 @@ function withoutSkippedHosts<Details extends RebootTypes['details'] & Partial<Up
   details: Details,
   run: Run,
 ): Details {
-  const listSkipped = (why: SkipReason): readonly MemberName[] =>
+  const listSkipped = (why: HostResult['reboot']): readonly MemberName[] =>
     memberNames(details.hosts).filter((member) => readHostResult(run.steps, member).reboot === why);
   const notNeeded = [...details.notNeeded, ...listSkipped('not-due')];
   const needUnknown = [...(details.needUnknown ?? []), ...listSkipped('not-decidable')];
-  const skipped = new Set([...notNeeded, ...needUnknown, ...listSkipped('not-planned'), ...listHostsLeft(run)]);
+  const skipped = new Set([
+    ...notNeeded,
+    ...needUnknown,
+    ...listSkipped('not-planned'),
+    ...listSkipped('excluded'),
+    ...listHostsLeft(run),
+  ]);
   const hosts = details.hosts.filter(({ member }) => !skipped.has(member));
   const untouched = listUntouchedHosts(run);
   const updates = details.updates?.filter(({ member }) => !untouched.includes(member));

@@ -2,7 +2,7 @@
  * A run is the execution of a plan. This module defines its states and stored records. `run-machine.ts` defines the
  * transitions.
  */
-import { isHostMaintenance, type RunType, stagesFiles } from '../common/operation-names.ts';
+import { isHostMaintenance, type RunType } from '../common/operation-names.ts';
 import type { ClusterName, IncidentId, MemberName, RunId } from '../common/ids.ts';
 import type { RunEvent } from '../timeline/event-payloads.ts';
 import type { StepNote } from '../timeline/run-details.ts';
@@ -145,14 +145,14 @@ export interface RunRequest {
 
 /**
  * Returns which of a cluster's open runs keeps a new one from being requested. A scheduled run lets immediate work go
- * first until its start time, except for a second request that would replace its staged files. Only a reboot or a host
+ * first until its start time, except for a second upgrade, which would replace its staged files. Only a reboot or a host
  * update can be scheduled beside an upgrade, if that follows it.
  */
 export function findBlockingRun(open: readonly Run[], request: RunRequest): Run | null {
   const yields = (run: Run): boolean =>
     !request.isScheduled &&
     request.at < (run.plan.startsAt ?? 0) &&
-    !(stagesFiles(run.strategy) && request.type === run.strategy);
+    !(run.strategy === 'upgrade' && request.type === 'upgrade');
   return open.find((run) => !isDeferred(run)) ?? open.find((run) => !yields(run) && run.id !== request.follows) ?? null;
 }
 

@@ -342,7 +342,13 @@ interface OutcomeEvents {
   'kernel-unused': { readonly hosts: readonly (UnusedKernel & { readonly member: MemberName })[] };
   'rebooted-for': { readonly hosts: readonly (RebootCause & { readonly member: MemberName })[] };
   /** These hosts need a reboot that the plan did not announce. */
-  'reboot-left': RunEventFields['rebooted-for'] & { readonly cluster: ClusterName };
+  'reboot-left': RunEventFields['rebooted-for'] & {
+    readonly cluster: ClusterName;
+    /** The reboot can be scheduled for the next maintenance window. */
+    readonly hasWindow?: true;
+    /** A run that will reboot all of them anyway. */
+    readonly scheduled?: { readonly run: RunId; readonly startsAt: number; readonly isApproved: boolean };
+  };
   /** The maintenance window ended before these hosts were finished. */
   'window-closed': { readonly members: readonly MemberName[] };
   'not-in-step': {

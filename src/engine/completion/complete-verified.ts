@@ -59,7 +59,7 @@ export async function completeVerifiedRun(context: RunContext, { run, snapshot }
   const changes = reportInstanceChanges({ ...run, plan: withoutSkippedStages(run) }, evidence);
   const remaining = reportRemainingProblem(run.plan, diagnosis);
   const boots = [
-    ...reportRebootCauses(context, run),
+    ...(await reportRebootCauses(context, run)),
     ...reportUnusedKernels(run, snapshot.observation),
     ...reportHostsLeft(run),
   ];

@@ -140,7 +140,7 @@ async function acceptFinalState(context: RunContext, run: Run, { by }: ResumeReq
     { code: 'end-accepted', by },
     summarizeFindings(diagnosis.findings, getPackaging(diagnosis)),
     ...listHostReports(run),
-    ...reportRebootCauses(context, run),
+    ...(await reportRebootCauses(context, run)),
     ...reportUnusedKernels(run, observation),
     ...compareInstances(run, observation, await updateInstanceRecord(context.deps.store, run, observation)),
     ...listManualOverrides(run),

@@ -51,6 +51,13 @@ export function parseInstalledPackages(parts: ProbeParts): Reading<InstalledPack
   return ok(new Map(rows.map(([name = '', version = '']) => [name, clipText(version)])));
 }
 
+export function parseAutomaticReboot(parts: ProbeParts): Reading<boolean | null> {
+  const text = readPart(parts, 'automatic-reboot');
+  if (!text.ok) return text;
+  const [state] = splitLines(text.value);
+  return ok(state === undefined ? null : state === 'on');
+}
+
 function readSiteChecks(lines: readonly string[]): readonly SiteCheck[] {
   return SITE_CHECK_NAMES.flatMap((name): readonly SiteCheck[] => {
     const state = findLineValue(lines, name) ?? '';

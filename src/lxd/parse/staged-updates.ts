@@ -19,19 +19,28 @@ export function parseStagedUpdates(
 ): Omit<HostUpdates, 'member'> | null {
   const lines = splitLines(decodeText(stdout));
   const records = parseUpdateRecords(lines);
-  const loaded = new Set(records.filter(({ kinds }) => kinds.has('loaded')).map(({ name }) => name));
+  const listNames = (kind: string): readonly string[] =>
+    records.filter(({ kinds }) => kinds.has(kind)).map(({ name }) => name);
+  const loaded = new Set(listNames('loaded'));
   const packages = records.flatMap((each) => describeSelected(each, loaded)).toSorted(compareNames);
   if (String(packages.length) !== values['packages']) return null;
   const selected = new Set(packages.map(({ name }) => name));
+  const kinds = new Map(records.map((each) => [each.name, each.kinds]));
   const leftOut = listPendingPackages(records)
     .filter(({ name, obstacle }) => obstacle !== null || !selected.has(name))
-    .map((pending) => describeLeftOut(pending, values));
+    .map((pending) => describeLeftOut(pending, kinds.get(pending.name) ?? new Set(), values));
   const failedSources = parseFailedSources(lines);
+  // A host that gets none of the packages in `--only` is left alone.
+  const restarts = values['only'] === 'yes' && packages.length === 0 ? [] : listNames('restart').toSorted();
+  const [removals, unmatchedNames] = [listNames('removed').toSorted(), listNames('unmatched')];
   return {
     packages,
     leftOut,
     hasSecuritySource: values['security-sources'] !== '0',
     ...(failedSources.length > 0 && { failedSources }),
+    ...(restarts.length > 0 && { restarts }),
+    ...(removals.length > 0 && { removals }),
+    ...(unmatchedNames.length > 0 && { unmatchedNames }),
   };
 }
 
@@ -43,8 +52,15 @@ function describeSelected(records: PackageRecords, loaded: ReadonlySet<string>):
 }
 
 /** A package without an obstacle was excluded by the request, or dropped because the installer would not install it. */
-function describeLeftOut(pending: PendingPackage, values: Readonly<Record<string, string>>): LeftOutPackage {
+function describeLeftOut(
+  pending: PendingPackage,
+  kinds: ReadonlySet<string>,
+  values: Readonly<Record<string, string>>,
+): LeftOutPackage {
   const { name, isSecurity } = pending;
+  if (kinds.has('excepted')) return { name, isSecurity, reason: 'excepted' };
+  if (values['only'] === 'yes' && !kinds.has('named')) return { name, isSecurity, reason: 'not-named' };
+  if (kinds.has('blocked')) return { name, isSecurity, reason: 'needs-excepted' };
   if (pending.obstacle === null && !isSecurity && values['security'] === 'yes')
     return { name, isSecurity, reason: 'not-security' };
   const obstacle = pending.obstacle ?? 'dependency';

@@ -28,10 +28,11 @@ export function formatRunAlreadyActive(
     paused: 'is paused',
     appointed: `is scheduled for ${clockTime(blockingRun.plan.startsAt ?? 0, blockingRun.createdAt)}`,
   }[blockingState];
-  const pair =
-    blockingState === 'appointed' ? ' A reboot can be scheduled after an upgrade, for the same time or later.' : '';
-  const limit = blockingState === 'appointed' ? 'one scheduled run, and one upgrade,' : 'one run';
-  return `Run ${blockingRun.id}, requested by ${toDisplayName(blockingRun.requesterDescribedAs)}, ${status}. Cluster ${cluster} allows only ${limit} at a time.${pair}`;
+  const limit =
+    blockingState === 'appointed'
+      ? 'only one scheduled run at a time, and no second upgrade. Other work can start now, and a reboot or a host update can be scheduled after an upgrade'
+      : 'only one run at a time';
+  return `Run ${blockingRun.id}, requested by ${toDisplayName(blockingRun.requesterDescribedAs)}, ${status}. Cluster ${cluster} allows ${limit}.`;
 }
 
 /** Suggests the commands that continue or end the blocking run. */

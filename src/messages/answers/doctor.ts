@@ -26,6 +26,15 @@ export function findMissingCommandEffect(command: string, pkg: Packaging): strin
   return getOptionalCommandEffects(pkg)[command] ?? null;
 }
 
+export const AUTOMATIC_REBOOT = {
+  enabled: {
+    detail: 'unattended-upgrades may reboot this host by itself, without an evacuation or a check of the quorum.',
+    next: 'Set Unattended-Upgrade::Automatic-Reboot to "false". To find the file that turns it on, run this on the host:',
+    command: 'grep -ri Automatic-Reboot /etc/apt',
+  },
+  unread: 'Whether unattended-upgrades may reboot this host is unknown. Check that "apt-config dump" works there.',
+} as const;
+
 export const BLOCKED_CURL_HINT =
   "curl cannot connect to the daemon's socket, although the daemon responds, so runs would fail. Allow the socket and /dev/shm in curl's AppArmor profile.";
 

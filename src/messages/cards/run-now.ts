@@ -6,6 +6,7 @@ import { formatRequestCommand } from '../../domain/plan/operations/requests.ts';
 import { formatNextCommand } from '../../domain/remediation/next-command.ts';
 import { canPlanAgain, canRetry, findApprovalRequest } from '../../domain/run/admission.ts';
 import { findStartBlock, isReplanRefused, listOpenSteps, type Run } from '../../domain/run/run.ts';
+import { getStepKind } from '../../domain/run/steps.ts';
 import type { RunEvent } from '../../domain/timeline/event-payloads.ts';
 import { listTruncated, lowercaseFirst } from '../../text/grammar.ts';
 import { abortLabel, approveLabel, cancelLabel, planAgainLabel, resumeLabel, retryLabel } from '../answers/buttons.ts';
@@ -78,6 +79,8 @@ export function findLeadingSuspicion(run: Run): RunEvent<'update-suspected'> | u
   const [cause] = events;
   if (run.state !== 'paused' || !canRetry(run) || findApprovalRequest(run) !== undefined) return undefined;
   if (cause?.code !== 'step-open' || !mayComeFromUpdate(findStepReason(cause.note))) return undefined;
+  // Going back needs a login.
+  if (hasFailedLogin(run)) return undefined;
   if (cause.note?.code === 'rejected' || cause.note?.code === 'look-rejected') return undefined;
   const suspicion = findEvent(events, 'update-suspected');
   // Another reboot could cost the quorum.
@@ -90,6 +93,10 @@ function adviseWayBack(suspicion: RunEvent<'update-suspected'>, events: readonly
   const staysStopped = findStepReason(findEvent(events, 'step-open')?.note ?? null) === 'none-running';
   const next = staysStopped ? `start its instances and ${retry}` : retry;
   return `${formatWayBack(suspicion)}${warning}. When ${suspicion.member} is back, ${next}.`;
+}
+
+function hasFailedLogin(run: Run): boolean {
+  return listOpenSteps(run).some((step) => getStepKind(step) === 'check-login');
 }
 
 function formatRetryButton(run: Run): string {
@@ -129,6 +136,8 @@ function adviseOnOpenSteps(run: Run, events: readonly RunEvent[], retry: string)
   if (remedy !== undefined) return `${formatRemedy(remedy, { retry, abort: PRESS_ABORT })}.`;
   const host = findEvent(events, 'host-not-back')?.member;
   if (host !== undefined) return `check ${host}'s console, then ${retry}. It will not reboot ${host} again.`;
+  if (hasFailedLogin(run))
+    return `repair the SSH login on ${members} from its console or an open session, then ${retry}.`;
   if (steps.every(({ note }) => isConnectionProblem(note))) return `check ${members} over SSH, then ${retry}.`;
   return `see Details and fix the cause on ${members}, then ${retry}.`;
 }

@@ -130,6 +130,10 @@ export function listHostLeftovers(run: Run): readonly LabeledValue[] {
   return [
     ...listItems('Pending updates', (host) => formatPending(host, run)),
     ...listGaps(hosts.map(withPlannedGaps), listAll).map((gap): LabeledValue => ['Missing updates', gap]),
+    ...listItems('Restarted services', ({ restarted }) => (restarted.length === 0 ? '' : listAll(restarted))),
+    ...listItems('Removed kernels', ({ installation }) =>
+      installation === null || installation.removed.count === 0 ? '' : formatNames(installation.removed, Infinity),
+    ),
     ...listItems('Changed configuration files', ({ installation }) =>
       installation === null || installation.kept.count === 0
         ? ''

@@ -30,6 +30,8 @@ function getReasonMessages(pkg: Packaging): Readonly<Record<string, string>> {
     'updates-no-space': 'a disk became full while apt installed the updates',
     'updates-replaced': 'another request has replaced the staged updates',
     'usr-full': '/usr has no room to unpack the updates, so nothing was installed',
+    'service-down': 'a service did not stay up after its restart',
+    'sshd-config': 'the configuration of sshd is invalid, so no service was restarted',
     'site-check-failed': 'the site check failed',
     'site-check-interrupted': 'the site check ended without a result, for example because the host restarted',
     'site-check-running': 'the site check is still running',

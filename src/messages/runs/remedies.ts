@@ -31,7 +31,7 @@ function getRemedies(pkg: Packaging): Readonly<Record<string, StepRemedy>> {
   };
   return {
     'apt-running': WAIT,
-    'boot-full': { fix: 'free space in /boot, for example with "apt autoremove --purge"' },
+    'boot-full': { fix: 'free space in /boot by purging a kernel other than the running one' },
     'ceph-command': { fix: 'repair what "ceph status" shows on the member' },
     'certificate-busy': WAIT,
     'certificate-differs': REPAIR_CERTIFICATE,
@@ -71,6 +71,8 @@ function getRemedies(pkg: Packaging): Readonly<Record<string, StepRemedy>> {
     'records-changed': PLAN_AGAIN,
     'removal-running': WAIT,
     'resources-down': repairResources,
+    'service-down': { fix: 'repair that service, whose error "systemctl status" shows' },
+    'sshd-config': { fix: 'correct it until "sshd -t" passes' },
     session: { fix: 'close that session' },
     'site-check-failed': FIX_SITE_CHECK,
     'site-check-interrupted': FIX_SITE_CHECK,
@@ -124,6 +126,7 @@ const UNRELATED_TO_UPDATES: ReadonlySet<string> = new Set([
   'site-check-interrupted',
   'site-check-running',
   'site-check-unusable',
+  'sshd-config',
   'taken-over',
   'volume-left',
 ]);

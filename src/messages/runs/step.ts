@@ -224,6 +224,7 @@ const LIST_LABELS: ReadonlyMap<string, string> = new Map([
   ['unchanged', 'Not changed'],
   ['resources', 'Unavailable'],
   ['packages', 'Packages'],
+  ['service', 'Service'],
 ]);
 
 /** Whether the result names instances or resources that the step has left in a wrong state. */

@@ -15,7 +15,8 @@ import {
 } from '../../domain/run/way-back.ts';
 import type { RunEvent, RunEventFields } from '../../domain/timeline/event-payloads.ts';
 import { groupHosts } from '../../procedures/update-hosts/host-groups.ts';
-import { joinSentences, listTruncated } from '../../text/grammar.ts';
+import { inflect, joinSentences, listTruncated } from '../../text/grammar.ts';
+import { clockTime } from '../../text/time.ts';
 
 type Suspicion = RunEvent<'update-suspected'>;
 
@@ -97,11 +98,22 @@ export function formatRebootedFor({ hosts }: RunEventFields['rebooted-for']): st
   return joinSentences(...groups.map(({ members, text }) => `${listTruncated(members)} rebooted for ${text}.`));
 }
 
-export function formatRebootLeft({ hosts, cluster }: RunEventFields['reboot-left']): RichText {
-  const due = groupHosts(hosts, formatRebootCause).map(
-    ({ members, text }) => `A reboot is still due on ${listTruncated(members)}, for ${text}.`,
+export function formatRebootLeft(left: RunEventFields['reboot-left']): RichText {
+  const groups = groupHosts(left.hosts, (cause) =>
+    cause.kind === 'services'
+      ? `where ${listTruncated(cause.names.map(toSingleLine))} still ${inflect(cause.names.length, 'runs', 'run')} old code`
+      : `for ${formatRebootCause(cause)}`,
   );
-  return richText`${joinSentences(...due)} To request it: ${lxdCommand(`reboot ${cluster} --needed`)}`;
+  const due = joinSentences(
+    ...groups.map(({ members, text }) => `A reboot is still due on ${listTruncated(members)}, ${text}.`),
+  );
+  if (left.scheduled === undefined) return richText`${due} To request it: ${lxdCommand(formatRebootCommand(left))}`;
+  const { run, startsAt, isApproved } = left.scheduled;
+  return `${due} Run ${run} will do that at ${clockTime(startsAt)}${isApproved ? '' : ', if it is approved'}.`;
+}
+
+export function formatRebootCommand({ cluster, hasWindow }: RunEventFields['reboot-left']): string {
+  return `reboot ${cluster} --needed${hasWindow ? ' --at window' : ''}`;
 }
 
 function formatRebootCause({ kind, names }: RebootCause): string {

@@ -52,15 +52,21 @@ export function describeReboots(
     details: [
       ...details.hosts.flatMap(({ member, fates }) => formatEveryFate(member, fates)),
       ...(movesInstances(details) ? [formatTargetChoice(pkg)] : []),
-      ...(isConditional(planned) ? [WHEN_DUE] : []),
-      'Before each evacuation and each reboot, Lockstep checks that all members are online and that the host may stop.',
-      ...(details.settleS === 0
-        ? []
-        : [`Each member settles for ${formatDuration(details.settleS * 1000)} after its restore.`]),
+      ...(hasStep(plan, 'reboot') ? listRebootRules(planned) : []),
       'The next host waits until the instances have the addresses, connectivity and ports that they had before.',
-      ...(holdsRefreshes(plan) ? ['Snap refreshes of LXD are held during the run.'] : []),
+      ...(hasStep(plan, 'hold-refreshes') ? ['Snap refreshes of LXD are held during the run.'] : []),
     ],
   };
+}
+
+function listRebootRules(details: RebootDetails): readonly string[] {
+  return [
+    ...(isConditional(details) ? [WHEN_DUE] : []),
+    'Before each evacuation and each reboot, Lockstep checks that all members are online and that the host may stop.',
+    ...(details.settleS === 0
+      ? []
+      : [`Each member settles for ${formatDuration(details.settleS * 1000)} after its restore.`]),
+  ];
 }
 
 const WHEN_DUE =
@@ -129,8 +135,8 @@ function movesInstances({ hosts }: RebootDetails): boolean {
   return hosts.some(({ fates }) => movesAny(fates));
 }
 
-function holdsRefreshes({ stages }: Plan): boolean {
-  return stages.some(({ steps }) => steps[0]?.call.kind === 'hold-refreshes');
+function hasStep({ stages }: Plan, kind: StepKind): boolean {
+  return stages.some(({ steps }) => steps[0]?.call.kind === kind);
 }
 
 /** A note about storage that was not read stands once, with the members of all hosts' notes. */
@@ -186,6 +192,8 @@ function formatOutcomes({ hosts }: RebootDetails): string | null {
 function getActivities(pkg: Packaging): Readonly<Partial<Record<StepKind, string>>> {
   return {
     'install-updates': 'installing updates',
+    'restart-services': 'restarting services',
+    'check-login': 'testing the SSH login',
     evacuate: 'evacuating',
     'set-noout': 'setting noout',
     reboot: 'rebooting',

@@ -71,6 +71,8 @@ export function formatHostStageTitle({ steps: [step] }: PlanStage, pkg: Packagin
 function getHostStageTitles(pkg: Packaging): Readonly<Partial<Record<StepKind, (member: string) => string>>> {
   return {
     'install-updates': (member) => `Install the updates on ${member}`,
+    'restart-services': (member) => `Restart the outdated services on ${member}`,
+    'check-login': (member) => `Open a new SSH connection to ${member}`,
     evacuate: (member) => `Evacuate ${member}`,
     reboot: (member) => `Reboot ${member}`,
     'await-online': (member) => `Wait for ${pkg.product}, storage pools and networks on ${member}`,

@@ -8,6 +8,7 @@ import { findLeaderName, MAX_MEMBERS_WITH_ONE_VOTER } from '../../domain/cluster
 import { assessNextBoot } from '../../domain/diagnosis/shared/next-boot.ts';
 import { needsReboot } from '../../domain/diagnosis/shared/reboot-need.ts';
 import { findMaintenanceFacts } from '../../domain/maintenance/stop-checks/gate-input.ts';
+import { checkBoot } from '../../domain/maintenance/stop-checks/host.ts';
 import type { InstanceFate } from '../../domain/maintenance/stop-results.ts';
 import type { InstanceRef, MaintenanceFacts } from '../../domain/observation/maintenance-facts.ts';
 import type { EvacuationOptions, RebootExpectation, RebootTypes } from '../../domain/plan/operations/evacuation.ts';
@@ -39,7 +40,7 @@ import { guardHealth } from './guard-health.ts';
 import { guardIdentities, guardMembers } from './guard-members.ts';
 import { buildHealingWarnings } from './healing.ts';
 import { isOnlyVoter } from './plan-stops.ts';
-import { listApprovedMembers, type PlannerContext, type ReachedMember } from './planner-context.ts';
+import type { PlannerContext, ReachedMember } from './planner-context.ts';
 import { dedupeReasons, type Reason, refuseIf, refuseMembersIf } from './reasons.ts';
 import { findRevision } from './reboot-stages.ts';
 import { guardSiteChecks } from './site-checks.ts';
@@ -50,8 +51,11 @@ import { buildInstalledTargets } from './targets.ts';
 type HostOperation = 'reboot' | 'update-hosts';
 type HostRequest = OperationRequest<HostOperation>;
 
+/** `excluded`: the plan has no stages for the host's reboot. */
+export type HostForecast = RebootExpectation | 'excluded';
+
 /** Says whether a host is expected to reboot, or returns undefined if it reboots in any case. */
-type RebootForecast = (host: ReachedMember) => RebootExpectation | undefined;
+type RebootForecast = (host: ReachedMember) => HostForecast | undefined;
 
 export const ROLLING_REBOOT_RULES = {
   needsMaintenanceFacts: () => true,
@@ -67,15 +71,20 @@ export function describeEffects(
   request: HostRequest,
   forecast: RebootForecast,
 ): Partial<PlanEffects> {
-  const hosts = selectHosts(context, request).filter((host) => !isBound(context, request, forecast(host)));
-  return { instancesStopped: countInstances(context, hosts, request.options), warnings: buildHealingWarnings(context) };
+  const rebootable = selectHosts(context, request).filter((host) => forecast(host) !== 'excluded');
+  const hosts = rebootable.filter((host) => !isBound(context, request, forecast(host)));
+  return {
+    instancesStopped: countInstances(context, hosts, request.options),
+    warnings: rebootable.length === 0 ? [] : buildHealingWarnings(context),
+  };
 }
 
 /**
  * Whether the plan promises that a host stays up. People approve an update by day because its card announces no reboot.
- * A scheduled one is too far away for that promise.
+ * A scheduled one is too far away for that promise, unless the request excludes the reboot.
  */
-function isBound({ input }: PlannerContext, { name }: HostRequest, expected: RebootExpectation | undefined): boolean {
+export function isBound({ input }: PlannerContext, { name }: HostRequest, expected: HostForecast | undefined): boolean {
+  if (expected === 'excluded') return true;
   return name === 'update-hosts' && input.isScheduled !== true && expected !== 'reboot';
 }
 
@@ -117,7 +126,8 @@ function guardUnread(context: PlannerContext, member: MemberName): readonly Reas
 export function guardHosts(context: PlannerContext, request: HostRequest, forecast: RebootForecast): readonly Reason[] {
   const { options } = request;
   const hosts = selectHosts(context, request);
-  const stopping = hosts.filter((host) => context.input.isScheduled || (forecast(host) ?? 'reboot') === 'reboot');
+  const rebootable = hosts.filter((host) => forecast(host) !== 'excluded');
+  const stopping = rebootable.filter((host) => context.input.isScheduled || (forecast(host) ?? 'reboot') === 'reboot');
   const guarded = hosts.filter(
     (host) => stopping.includes(host) || assessHost(context, host.member, options).fates === null,
   );
@@ -125,16 +135,24 @@ export function guardHosts(context: PlannerContext, request: HostRequest, foreca
   return [
     ...refuseMembersIf(hosts, (one) => findFacts(context, one)?.bootId === null, 'probe-incomplete', 'boot-unread'),
     ...refuseMembersIf(hosts, (one) => findRevision(one) === null, 'probe-incomplete', 'version-unread'),
-    ...hosts.flatMap(({ member }) => guardSiteChecks(context, member)),
+    ...rebootable.flatMap(({ member }) => guardSiteChecks(context, member)),
     ...guarded.flatMap(({ member }) => guardHost(context, member, { allowsOutage, options })),
-    ...hosts
+    ...rebootable
       .filter((host) => !isEvacuated(host))
       .flatMap(({ member }) => guardReturningDisks(context, member, options, 'recover-first')),
   ];
 }
 
-export function checkRebootDue(context: PlannerContext, host: ReachedMember): RebootExpectation {
-  const isDue = needsReboot(host.observation, findFacts(context, host)?.outdatedServices ?? []);
+export function checkRebootDue(
+  context: PlannerContext,
+  host: ReachedMember,
+  isRestarted: (service: string) => boolean = () => false,
+): RebootExpectation {
+  const outdated = findFacts(context, host)?.outdatedServices ?? [];
+  const isDue = needsReboot(
+    host.observation,
+    outdated.filter((service) => !isRestarted(service)),
+  );
   if (isDue === null) return 'unknown';
   return isDue ? 'reboot' : 'no-reboot';
 }
@@ -179,6 +197,8 @@ function checkGate(
   if (check === 'ok-to-restore') return guardReturnSpace(context, member);
   const unhealthy = guardCluster(context);
   if (unhealthy.length > 0 || check === 'cluster-healthy') return unhealthy;
+  if (check === 'ok-to-boot')
+    return (checkBoot(context, member).blockers ?? []).map((blocker) => toStopReason(member, blocker));
   return guardHost(context, member, { allowsOutage: details.hasOutage, options });
 }
 
@@ -221,7 +241,9 @@ function findFacts({ input }: PlannerContext, { member }: { readonly member: Mem
 
 /** An approved plan keeps the order of its hosts, even if the leader has changed. */
 export function selectHosts(context: PlannerContext, { members }: HostRequest): readonly ReachedMember[] {
-  if (context.input.approved !== undefined) return listApprovedMembers(context, 'reboot').flat();
+  const approved = context.input.approved?.operation?.details;
+  if (approved !== undefined && 'hosts' in approved)
+    return approved.hosts.flatMap(({ member }) => context.reached.filter((host) => host.member === member));
   const leader = findLeader(context);
   const hosts = members.length === 0 ? context.reached : members.map((name) => requireReached(context, name));
   return hosts.toSorted((a, b) => Number(a.member === leader) - Number(b.member === leader));
@@ -256,7 +278,7 @@ export function describeHosts(
       // The plan has one warning for all hosts instead.
       notes: notes.filter(({ kind }) => kind !== 'links-untested'),
       osds: listOsds(findFacts(context, host)),
-      ...(expected !== undefined && { expected }),
+      ...(expected !== undefined && { expected: expected === 'excluded' ? 'no-reboot' : expected }),
       ...(isBound(context, request, expected) && { staysUp: true as const }),
     })),
     leader: findLeader(context),

@@ -102,6 +102,10 @@ export function formatStepTypeTitle(strategy: RunType, call: StepParams, pkg: Pa
       return 'Check the hashes of the staged packages';
     case 'install-updates':
       return 'Install the updates';
+    case 'restart-services':
+      return 'Restart the outdated services';
+    case 'check-login':
+      return 'Check that a new SSH connection works';
     case 'tidy-updates':
       return 'Count what is still pending, and remove the staged packages';
     case 'site-check':

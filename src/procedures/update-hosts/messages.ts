@@ -1,8 +1,14 @@
 /** Text of the operation `update-hosts`. */
 import { memberNames } from '../../domain/common/ids.ts';
 import { getPackaging } from '../../domain/observation/packaging.ts';
-import type { UpdateHostsTypes } from '../../domain/plan/operations/host-updates.ts';
-import { type HostResult, listUnusedKernels, type NameList, readHostResult } from '../../domain/run/host-results.ts';
+import { type HostUpdates, needsRebootFor, type UpdateHostsTypes } from '../../domain/plan/operations/host-updates.ts';
+import {
+  findRebootLeft,
+  type HostResult,
+  listUnusedKernels,
+  type NameList,
+  readHostResult,
+} from '../../domain/run/host-results.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { listHostsLeft } from '../../domain/run/window-end.ts';
 import { joinSentences, listAll, listTruncated, plural } from '../../text/grammar.ts';
@@ -11,11 +17,12 @@ import type { ProcedureMessages } from '../procedure.ts';
 import { describeReboots, formatEvacuatedHosts, formatRebootForecast } from '../shared/host-messages.ts';
 import { formatHostStageTitle } from '../shared/messages.ts';
 import { formatHosts, groupHosts } from './host-groups.ts';
-import { listMissingFixes, listSourceWarnings } from './missing-messages.ts';
-import { listNotable } from './notable-messages.ts';
+import { listMissingFixes, listSourceWarnings, type MissingPackage } from './missing-messages.ts';
+import { listNotable, sortByNotability } from './notable-messages.ts';
 import {
   formatCounts,
   formatPackageFile,
+  isUnrequested,
   listLeftOutReasons,
   listLeftOutWarnings,
   listPackageParagraphs,
@@ -57,16 +64,23 @@ export const UPDATE_HOSTS_MESSAGES: ProcedureMessages<'update-hosts'> = {
 };
 
 const HOW_INSTALLED =
-  'apt installs only these versions, and removes and downgrades nothing. It keeps changed configuration files, and restarts no service.';
+  'apt installs only these versions, and downgrades nothing. It removes only the old kernels that the plan names, and keeps changed configuration files. Unless the host reboots, Lockstep then restarts the outdated services that no instance notices, such as sshd, cron, logging and time, and tests a new SSH connection.';
 
-export const UPDATE_HOSTS_REFUSALS: RefusalMessages<'no-updates'> = {
-  'no-updates': ({ updates, isSecurityOnly }, pkg) => {
+export const UPDATE_HOSTS_REFUSALS: RefusalMessages<'no-updates' | 'unknown-packages'> = {
+  'unknown-packages': ({ members, names }) =>
+    `No binary or source package named ${listAll(names)} is installed on ${listTruncated(members)}.`,
+  'no-updates': ({ updates: all, options }, pkg) => {
+    const updates = all.map((host) => ({
+      ...host,
+      leftOut: host.leftOut.filter(({ reason }) => reason !== 'not-named'),
+    }));
     const isComplete =
-      listSourceWarnings(updates).length === 0 &&
-      updates.every(({ leftOut }) => leftOut.every(({ reason }) => reason === 'not-security'));
-    const what = `${isSecurityOnly ? 'security ' : ''}updates ${isComplete ? 'to install' : 'that update-hosts can install'}`;
+      listSourceWarnings(updates).length === 0 && updates.every(({ leftOut }) => leftOut.every(isUnrequested));
+    const scope = options.only === undefined ? '' : `of ${listAll(options.only.split(','))} `;
+    const reboots = options.only === undefined && !options['no-reboot'] ? ', and no reboot is known to be due' : '';
+    const what = `${options.security ? 'security ' : ''}updates ${scope}${isComplete ? 'to install' : 'that update-hosts can install'}`;
     return joinSentences(
-      `There are no ${what} on ${listTruncated(memberNames(updates))}, and no reboot is known to be due.`,
+      `There are no ${what} on ${listTruncated(memberNames(updates))}${reboots}.`,
       ...listLeftOutWarnings(updates, pkg.product, { hasDetails: false }),
     );
   },
@@ -88,9 +102,32 @@ function formatAction(details: UpdateDetails): string {
   return joinSentences(
     `Install ${formatCounts(details.updates)}${order}.`,
     notable.length === 0 ? null : `Notable: ${listTruncated(notable)}.`,
+    formatRemovals(details.updates),
+    formatRestarts(details),
     formatRebootForecast(details),
+    formatPostponedReboots(details),
     formatEvacuatedHosts(details),
   );
+}
+
+function formatRemovals(updates: readonly HostUpdates[]): string | null {
+  const names = sortByNotability([...new Set(updates.flatMap(({ removals = [] }) => removals))]);
+  return names.length === 0 ? null : `Old kernels are removed first: ${listTruncated(names)}.`;
+}
+
+function formatRestarts({ updates, hosts }: UpdateDetails): string | null {
+  const rebooting = memberNames(hosts.filter(({ expected }) => expected === 'reboot'));
+  const restarting = updates.filter(({ member, restarts }) => restarts !== undefined && !rebooting.includes(member));
+  if (restarting.length === 0) return null;
+  const services = [...new Set(restarting.flatMap(({ restarts = [] }) => restarts))].toSorted();
+  return `Restart ${listAll(services)} on ${formatHosts(memberNames(restarting).toSorted(), updates)}.`;
+}
+
+function formatPostponedReboots({ updates, hosts }: UpdateDetails): string | null {
+  const stayingUp = memberNames(hosts.filter(({ staysUp }) => staysUp));
+  const due = updates.filter(({ member, packages }) => stayingUp.includes(member) && packages.some(needsRebootFor));
+  if (due.length === 0) return null;
+  return `Expect a reboot to be due on ${formatHosts(memberNames(due).toSorted(), updates)} afterward.`;
 }
 
 /** Beyond this many different texts for one fact, the hosts share a summary. Details and the JSON have each host's. */
@@ -103,8 +140,9 @@ interface HostOutcome extends HostResult {
 
 /** Each fact stands once, with the hosts for which it holds. */
 function formatResult({ updates }: UpdateDetails, run: Run): string {
-  const hosts = updates.map(({ member, packages, hasSecuritySource }) => ({
+  const hosts = updates.map(({ member, packages, leftOut, hasSecuritySource }) => ({
     ...readHostResult(run.steps, member),
+    leftOut,
     approved: packages.length,
     hasSecuritySource,
   }));
@@ -112,6 +150,17 @@ function formatResult({ updates }: UpdateDetails, run: Run): string {
   const uncounted = memberNames(hosts.filter(({ pending }) => pending === null)).toSorted();
   const lines = [
     ...listOutcomes(hosts),
+    ...listNamed(
+      hosts,
+      ({ restarted }) => ({ count: restarted.length, names: restarted }),
+      (on, names) => `Restarted on ${on}: ${names}.`,
+      Infinity,
+    ),
+    ...listNamed(
+      hosts,
+      ({ installation }) => installation?.removed,
+      (on, names) => `Old kernels removed from ${on}: ${names}.`,
+    ),
     ...listNamed(
       hosts,
       ({ installation }) => installation?.present,
@@ -138,6 +187,7 @@ function formatResult({ updates }: UpdateDetails, run: Run): string {
     ].join('\n');
   const isComplete =
     hosts.every(({ pending, reboot }) => pending?.count === 0 && reboot !== 'not-planned') &&
+    findRebootLeft(run) === undefined &&
     gaps.length === 0 &&
     listHostsLeft(run).length === 0 &&
     listUnusedKernels(run).length === 0;
@@ -153,15 +203,22 @@ function listOtherPending({ pending, remaining }: HostResult): (NameList & { rea
 
 /** Names the security updates that the hosts still lack, and the sources that may hide others. */
 export function listGaps(
-  hosts: readonly (HostResult & { readonly hasSecuritySource: boolean })[],
+  hosts: readonly (HostResult & Pick<HostUpdates, 'hasSecuritySource' | 'leftOut'>)[],
   formatList = listTruncated,
 ): readonly string[] {
-  const remaining = hosts.map((host) => ({ ...host, ...host.remaining, missing: host.remaining.updates }));
+  const remaining = hosts.map((host) => ({ ...host, ...host.remaining, missing: listRemaining(host) }));
   return [...listMissingFixes(remaining, formatList), ...listSourceWarnings(remaining)];
+}
+
+/** The member does not know which updates the request has left out. */
+function listRemaining({ remaining, leftOut }: HostResult & Pick<HostUpdates, 'leftOut'>): readonly MissingPackage[] {
+  const chosen = leftOut.filter(({ reason }) => ['not-named', 'excepted', 'needs-excepted'].includes(reason));
+  return remaining.updates.map((update) => ({ ...chosen.find(({ name }) => name === update.name), ...update }));
 }
 
 export const REBOOT_OUTCOMES: Readonly<Record<NonNullable<HostResult['reboot']>, string>> = {
   done: 'rebooted',
+  excluded: 'not rebooted',
   'not-due': 'no reboot was due',
   'not-decidable': 'not rebooted, because Lockstep cannot tell whether the running kernel is current',
   'not-planned': 'not rebooted, because the plan announced no reboot',

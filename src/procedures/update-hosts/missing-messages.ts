@@ -21,9 +21,12 @@ const REASONS: Readonly<Record<Reason, string>> = {
   dependent: 'needs a newer daemon, Ceph or OVN',
   unplanned: 'not in the approved plan, so request update-hosts again',
   'not-security': 'no security update',
+  'not-named': 'not named in --only',
+  excepted: 'named in --except',
+  'needs-excepted': 'needs a package that is named in --except',
 };
 
-interface MissingPackage {
+export interface MissingPackage {
   readonly name: string;
   readonly isSecurity: boolean;
   readonly obstacle?: UpdateObstacle | null;

@@ -36,14 +36,16 @@ export function listLeftOutWarnings(
   const listNames = (matches: (each: LeftOutPackage) => boolean): readonly string[] => [
     ...new Set(all.filter(matches).map(({ label }) => label)),
   ];
-  const excluded = listNames(({ reason }) => reason === 'not-security').length;
+  const excluded = listNames(({ isSecurity, reason }) => !isSecurity && isUnrequested({ reason })).length;
   const others = [
     ...(hasDetails ? listNames(isOtherKeptBack) : []),
     ...(excluded === 0 ? [] : [plural(excluded, 'non-security update')]),
   ];
   const rest = joinSentences(
     others.length === 0 ? null : `Left out: ${listTruncated(others)}.`,
-    all.some(({ name }) => /^(?:incus|lxd)(?:-|$)/.test(name)) ? `Use "upgrade" for ${product}.` : null,
+    all.some(({ name, reason }) => reason !== 'not-named' && /^(?:incus|lxd)(?:-|$)/.test(name))
+      ? `Use "upgrade" for ${product}.`
+      : null,
   );
   return [
     ...listMissingFixes(updates.map(({ member, leftOut }) => ({ member, missing: leftOut }))),
@@ -54,7 +56,12 @@ export function listLeftOutWarnings(
 }
 
 function isOtherKeptBack({ isSecurity, reason }: LeftOutPackage): boolean {
-  return !isSecurity && reason !== 'not-security';
+  return !isSecurity && !isUnrequested({ reason });
+}
+
+/** There can be many of these, so a card only counts those without a security fix. */
+export function isUnrequested({ reason }: Pick<LeftOutPackage, 'reason'>): boolean {
+  return reason === 'not-security' || reason === 'not-named';
 }
 
 export function listLeftOutReasons(updates: readonly HostUpdates[]): readonly string[] {
@@ -83,10 +90,14 @@ export function listPackageParagraphs(updates: readonly HostUpdates[]): readonly
   ];
 }
 
-/** Lists every package with its versions and its hash, and everything that was left out. */
+/** Lists every package with its versions and its hash, and everything that is removed or left out. */
 export function formatPackageFile(updates: readonly HostUpdates[]): string {
-  const formatHost = ({ packages, leftOut }: HostUpdates): string =>
-    [...packages.map(formatPackageLine), ...leftOut.map(formatLeftOutLine)].join('\n') || 'nothing is pending';
+  const formatHost = ({ packages, removals = [], leftOut }: HostUpdates): string =>
+    [
+      ...removals.map((name) => `remove    ${name}`),
+      ...packages.map(formatPackageLine),
+      ...leftOut.map(formatLeftOutLine),
+    ].join('\n') || 'nothing is pending';
   return groupHosts(updates, formatHost)
     .map(({ members, text }) => `${members.join(', ')}:\n${text}\n`)
     .join('\n');

@@ -1,38 +1,30 @@
 /**
  * The operation `update-hosts` installs the staged updates on one host at a time while its instances keep running, and
- * then reboots it if that is due. A request is planned once before staging, without packages, to find what else would
- * refuse it.
+ * then restarts its outdated services, or reboots it if that is due. A request is planned once before staging, without
+ * packages, to find what else would refuse it.
  */
 import { canonicalJson } from '../../domain/common/canonical-json.ts';
 import { groupBy } from '../../domain/common/group-by.ts';
 import { memberNames } from '../../domain/common/ids.ts';
-import type { RebootExpectation } from '../../domain/plan/operations/evacuation.ts';
-import { hashPackageList, type HostUpdates, isLoadedAtBoot } from '../../domain/plan/operations/host-updates.ts';
 import type { OperationRequest } from '../../domain/plan/operations/requests.ts';
 import { buildNextCommand } from '../../domain/remediation/next-command.ts';
 import type { ProcedureRules, Suggestion } from '../procedure.ts';
-import { GATE_WAIT_S } from '../shared/evacuation.ts';
 import { dependsOnStaging, guardFailedUpdates, withoutReplacedKernels } from '../shared/failed-updates.ts';
-import type { PlannerContext, ReachedMember } from '../shared/planner-context.ts';
+import type { PlannerContext } from '../shared/planner-context.ts';
 import { type Reason, refuseIf } from '../shared/reasons.ts';
-import { buildRebootStages, withRebootProtection } from '../shared/reboot-stages.ts';
 import {
-  checkRebootDue,
   describeEffects,
   describeHosts,
   guardHosts,
   guardReadings,
   ROLLING_REBOOT_RULES,
   selectHosts,
-  staysUp,
   suggestForHosts,
 } from '../shared/rolling-reboot.ts';
-import { getPlanRunId, type StageDraft } from '../shared/stage-drafts.ts';
+import { findUpdates, forecastReboot } from './reboot-forecast.ts';
+import { buildStages } from './stages.ts';
 
 type UpdateRequest = OperationRequest<'update-hosts'>;
-
-/** Allows for building ZFS for a new kernel on a slow host. */
-const INSTALL_TIMEOUT_S = 7200;
 
 export const updateHosts: ProcedureRules<'update-hosts'> = {
   ...ROLLING_REBOOT_RULES,
@@ -43,27 +35,13 @@ export const updateHosts: ProcedureRules<'update-hosts'> = {
     return held.length > 0 ? held : ROLLING_REBOOT_RULES.checkGate(context, gate, operation);
   },
   suggest,
-  effects: (context, request) => describeEffects(context, request, (host) => forecastReboot(context, host)),
+  effects: (context, request) => describeEffects(context, request, (host) => forecastReboot(context, request, host)),
   stages: buildStages,
   details: (context, request) => ({
-    ...describeHosts(context, request, (host) => forecastReboot(context, host)),
+    ...describeHosts(context, request, (host) => forecastReboot(context, request, host)),
     updates: selectHosts(context, request).flatMap((host) => findUpdates(context, host) ?? []),
   }),
 };
-
-/** Returns undefined before staging. */
-function findUpdates({ input }: PlannerContext, { member }: ReachedMember): HostUpdates | undefined {
-  const approved = input.approved?.operation?.details;
-  if (approved !== undefined && 'updates' in approved) return approved.updates.find((host) => host.member === member);
-  const staged = input.updates?.get(member);
-  return staged?.ok === true ? staged.value : undefined;
-}
-
-function forecastReboot(context: PlannerContext, host: ReachedMember): RebootExpectation {
-  if (staysUp(context, host.member)) return 'no-reboot';
-  const packages = findUpdates(context, host)?.packages ?? [];
-  return packages.some((each) => each.isLoaded || isLoadedAtBoot(each)) ? 'reboot' : checkRebootDue(context, host);
-}
 
 function findBlockers(context: PlannerContext, request: UpdateRequest): readonly Reason[] {
   const unread = guardReadings(context, request);
@@ -73,13 +51,13 @@ function findBlockers(context: PlannerContext, request: UpdateRequest): readonly
   const updates = selectHosts(context, request).flatMap((host) => findUpdates(context, host) ?? []);
   const held = guardFailedUpdates(context, updates);
   if (held.length > 0) return held;
-  const reasons = guardHosts(context, request, (host) => forecastReboot(context, host));
+  const reasons = guardHosts(context, request, (host) => forecastReboot(context, request, host));
   // The other reasons wait for staging, because their advice could lead to a request that is refused after it.
   if (dependsOnStaging(context)) return reasons.filter(({ code }) => code === 'probe-incomplete');
   return withoutReplacedKernels(reasons, updates);
 }
 
-/** Refuses if staging has failed on a host, or has found nothing to install while no reboot is due either. */
+/** Refuses if staging has failed on a host, if a name matches no package, or if there is nothing to do. */
 function guardStaging(context: PlannerContext, request: UpdateRequest): readonly Reason[] {
   const { updates: staged } = context.input;
   if (staged === undefined) return [];
@@ -91,50 +69,34 @@ function guardStaging(context: PlannerContext, request: UpdateRequest): readonly
         : [{ code: 'not-staged', says: { of: 'updates-not-staged', ...first, others: memberNames(rest) } }],
     );
   const updates = [...staged.values()].flatMap((result) => (result.ok ? [result.value] : []));
+  const unknown = (updates[0]?.unmatchedNames ?? []).filter((name) =>
+    updates.every(({ unmatchedNames }) => unmatchedNames?.includes(name)),
+  );
+  if (unknown.length > 0)
+    return [
+      { code: 'unknown-package', says: { of: 'unknown-packages', members: memberNames(updates), names: unknown } },
+    ];
   const hasWork =
-    updates.some(({ packages }) => packages.length > 0) ||
-    selectHosts(context, request).some((host) => checkRebootDue(context, host) === 'reboot');
-  const isSecurityOnly = request.options.security === true;
-  return refuseIf(!hasWork, 'nothing-to-do', { of: 'no-updates', updates, isSecurityOnly });
+    updates.some(({ packages, restarts }) => packages.length > 0 || restarts !== undefined) ||
+    selectHosts(context, request).some((host) => forecastReboot(context, request, host) === 'reboot');
+  return refuseIf(!hasWork, 'nothing-to-do', { of: 'no-updates', updates, options: request.options });
 }
 
 function suggest(context: PlannerContext, request: UpdateRequest, reasons: readonly Reason[]): Suggestion | null {
   const says = reasons[0]?.says;
   if (says?.of === 'no-updates') {
-    const isLeftOut = says.updates.some(({ leftOut }) => leftOut.some(({ reason }) => reason !== 'not-security'));
+    const isLeftOut = says.updates.some(({ leftOut }) => leftOut.some(({ obstacle }) => obstacle !== undefined));
     return isLeftOut ? { hint: 'left-out', command: buildNextCommand('status', context.input.cluster.name) } : null;
   }
+  if (says?.of === 'unknown-packages')
+    return {
+      hint: 'package-names',
+      command: {
+        ...buildNextCommand('update-hosts', context.input.cluster.name, { 'dry-run': true }),
+        members: request.members,
+      },
+    };
   if (says?.of === 'update-held') return { hint: 'hold', command: { ...request, cluster: context.input.cluster.name } };
   if (reasons[0]?.code !== 'not-staged') return suggestForHosts(context, request, reasons, findBlockers);
   return { hint: 'fix', command: { ...request, cluster: context.input.cluster.name } };
-}
-
-function buildStages(context: PlannerContext, request: UpdateRequest): readonly StageDraft[] {
-  const { options } = request;
-  const run = getPlanRunId(context);
-  const hosts = selectHosts(context, request);
-  const listPackages = (host: ReachedMember): HostUpdates['packages'] => findUpdates(context, host)?.packages ?? [];
-  const changing = hosts.filter((host) => listPackages(host).length > 0);
-  const buildInstallStage = (host: ReachedMember): StageDraft => ({
-    members: changing.includes(host) ? [host] : [],
-    paramsFor: () => ({
-      kind: 'install-updates',
-      run,
-      sha256: hashPackageList(listPackages(host)),
-      waitS: INSTALL_TIMEOUT_S,
-    }),
-    gate: { check: 'cluster-healthy', member: host.member, waitS: GATE_WAIT_S, isCheckpoint: true },
-  });
-  return [
-    {
-      members: changing,
-      paramsFor: (host) => ({ kind: 'verify-updates', sha256: hashPackageList(listPackages(host)) }),
-    },
-    ...withRebootProtection(context, [
-      ...hosts.flatMap((host) =>
-        buildRebootStages(context, host, { options, isConditional: true, changes: [buildInstallStage(host)] }),
-      ),
-      { members: hosts, paramsFor: () => ({ kind: 'tidy-updates' }) },
-    ]),
-  ];
 }

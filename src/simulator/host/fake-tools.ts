@@ -6,6 +6,7 @@
  */
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { BOOT_FILE_BYTES } from '../model/old-kernels.ts';
 import { requireHostTool } from './files.ts';
 import type { SimulatorLayout } from './layout.ts';
 
@@ -85,8 +86,15 @@ case $* in -u) echo "$u" ;; -un) echo "$n" ;; *) exec @id "$@" ;; esac
 
 const DISK_BYTES = 100 * 1024 ** 3;
 
-/** Reports the free disk space that the scenario sets, in blocks of 4096 bytes. The pools are on another disk, which is half empty. */
+/**
+ * Reports the free disk space that the scenario sets, in blocks of 4096 bytes. The pools are on another disk, which is half
+ * empty. The files in /boot have the size that they stand for.
+ */
 const STAT = `#!/bin/sh
+case $* in
+  "-f -c %a %S $LOCKSTEP_ROOT/boot") read -r bytes 2>/dev/null <"$4/.free-bytes" && { echo "$bytes 1"; exit 0; } ;;
+  "-c %s $LOCKSTEP_ROOT/boot/"*) shift 2; for file; do [ ! -e "$file" ] || echo ${BOOT_FILE_BYTES}; done; exit 0 ;;
+esac
 if [ "\${1-}" = -f ]; then
   read -r blocks <"$LOCKSTEP_ROOT.io/free-blocks"
   case "\${2-} \${3-}" in
@@ -117,7 +125,7 @@ for message in "$@"; do :; done
 printf '%s\\n' "$message" >>"$LOCKSTEP_ROOT.io/syslog"
 `;
 
-/** Stands for `chown`, because one user owns all of a member's files, and for `apt-config`, because apt has no settings. */
+/** Stands for `chown`, because one user owns all of a member's files, and for `apt-config` and `sshd -t`, which have no settings to read. */
 const NO_OP = '#!/bin/sh\n';
 
 const LOCAL_TOOLS: Readonly<Record<string, string>> = {
@@ -131,6 +139,7 @@ const LOCAL_TOOLS: Readonly<Record<string, string>> = {
   logger: LOGGER,
   chown: NO_OP,
   'apt-config': NO_OP,
+  sshd: NO_OP,
 };
 
 export function writeFakeTools(layout: SimulatorLayout): void {

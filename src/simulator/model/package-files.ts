@@ -1,4 +1,5 @@
 /** Writes the files from which a member's scripts learn about its system, its kernels and what its services have loaded. */
+import { findFreeBootBytes } from './old-kernels.ts';
 import { buildListFiles } from './package-lists.ts';
 import type { HostPackages, SimulatedMember } from './types.ts';
 import type { World } from './world.ts';
@@ -9,6 +10,12 @@ const FIRST_SERVICE_PID = 4_500_000;
 /** Each simulated package has one file. */
 export function getLibraryPath(name: string): string {
   return `/usr/lib/${name}.so`;
+}
+
+/** Returns null unless the unit is that of a service which has loaded a package's library. */
+export function findServicePid(packages: HostPackages | undefined, unit: string): number | null {
+  const index = Object.values(packages?.installed ?? {}).findIndex(({ service }) => `${service}.service` === unit);
+  return index === -1 ? null : FIRST_SERVICE_PID + index;
 }
 
 export function writePackageFiles(world: World, member: SimulatedMember, packages: HostPackages): void {
@@ -31,6 +38,9 @@ export function writePackageFiles(world: World, member: SimulatedMember, package
     update(`boot/vmlinuz-${version}`, '');
     if (hasInitrd) update(`boot/initrd.img-${version}`, 'initrd\n');
   }
+  const freeBootBytes = findFreeBootBytes(packages);
+  // The fake `stat` reads this.
+  if (freeBootBytes !== null) update('boot/.free-bytes', `${String(freeBootBytes)}\n`);
   for (const [index, [name, { service }]] of installed.entries()) {
     if (service === undefined) continue;
     const entry = `proc/${String(FIRST_SERVICE_PID + index)}`;

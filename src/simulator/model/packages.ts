@@ -1,6 +1,7 @@
 /** The packages of a simulated host: what its mirror offers, what apt would select, and what an installation changes. */
 import { createHash } from 'node:crypto';
 import { getPackaging } from '../../domain/observation/packaging.ts';
+import { BOOT_FILE_BYTES, findFreeBootBytes } from './old-kernels.ts';
 import { writePackageFiles } from './package-files.ts';
 import type { AptFault, HostPackages, PackageOffer, SimulatedMember } from './types.ts';
 import { recordImpact, schedule, type World } from './world.ts';
@@ -22,11 +23,13 @@ export function getPackages(member: SimulatedMember): HostPackages {
     installed: {
       'ceph-common': { version: '19.2.1-1' },
       curl: { version: '8.5.0-2' },
-      libssl3t64: { version: '3.0.13-1', service: 'ssh' },
-      'linux-image-generic': { version: '6.8.0-79' },
+      libssl3t64: { version: '3.0.13-1', service: 'systemd-networkd' },
+      'linux-image-generic': { version: '6.8.0-79', source: 'linux-meta' },
+      'openssh-server': { version: '9.6p1-3', source: 'openssh', service: 'ssh' },
       'qemu-block-extra': { version: '8.2.2-1' },
       sudo: { version: '1.9.15-3' },
       tzdata: { version: '2026a-1' },
+      [`linux-image-${FIRST_KERNEL}`]: { version: '6.8.0-79' },
     },
     offers: [],
     kernels: [{ version: FIRST_KERNEL, installedAt: 0, hasInitrd: true, hasZfs: true }],
@@ -65,6 +68,10 @@ export function isBuiltFrom({ name, source = name }: PackageOffer, patterns: rea
   return patterns.some((pattern) =>
     pattern.endsWith('*') ? source.startsWith(pattern.slice(0, -1)) : source === pattern,
   );
+}
+
+export function getSource({ installed, offers }: HostPackages, name: string): string {
+  return offers.find((offer) => offer.name === name)?.source ?? installed[name]?.source ?? name;
 }
 
 export function isNewer({ installed }: HostPackages, { name, version }: PackageOffer): boolean {
@@ -161,7 +168,8 @@ export function configurePackages(world: World, member: SimulatedMember): string
 function buildKernel(member: SimulatedMember, name: string): string | null {
   const kernel = getPackages(member).kernels.find(({ version }) => version === KERNEL_PACKAGE.exec(name)?.[1]);
   if (kernel === undefined) return null;
-  const fault = member.faults.nextApt;
+  const isFull = !kernel.hasInitrd && (findFreeBootBytes(getPackages(member)) ?? Infinity) < BOOT_FILE_BYTES;
+  const fault = isFull ? 'boot-full' : member.faults.nextApt;
   delete member.faults.nextApt;
   const error = fault === undefined ? undefined : SCRIPT_ERRORS[fault];
   if (error === undefined) {
@@ -175,6 +183,24 @@ function buildKernel(member: SimulatedMember, name: string): string | null {
     ` installed ${name} package post-installation script subprocess returned error exit status 1`,
     'E: Sub-process /usr/bin/dpkg returned an error code (1)',
   ].join('\n');
+}
+
+export function purgeKernels(world: World, member: SimulatedMember, names: readonly string[]): void {
+  const packages = getPackages(member);
+  const purged = packages.kernels.filter(({ version }) => names.includes(`linux-image-${version}`));
+  packages.kernels = packages.kernels.filter((kernel) => !purged.includes(kernel));
+  for (const name of names) delete packages.installed[name];
+  for (const { version } of purged)
+    for (const file of ['vmlinuz', 'initrd.img']) world.disk(member).remove(`boot/${file}-${version}`);
+  recordImpact(world, member, `apt-purged ${names.join(' ')}`);
+  writePackageFiles(world, member, packages);
+}
+
+export function restartService(world: World, member: SimulatedMember, service: string): void {
+  const packages = getPackages(member);
+  packages.outdatedServices = packages.outdatedServices.filter((other) => other !== service);
+  recordImpact(world, member, `service-restarted ${service}`);
+  writePackageFiles(world, member, packages);
 }
 
 /** A host that goes off leaves the packages of a running installation unfinished. */

@@ -269,6 +269,8 @@ export interface PackageOffer {
 
 interface InstalledPackage {
   version: string;
+  /** The source package, if it has another name. */
+  readonly source?: string;
   /** The running service that has loaded its library. */
   readonly service?: string;
   isHeld?: true;
@@ -290,7 +292,9 @@ export interface HostPackages {
   readonly installed: Record<string, InstalledPackage>;
   offers: readonly PackageOffer[];
   /** Oldest first. */
-  readonly kernels: Kernel[];
+  kernels: Kernel[];
+  /** The size of /boot, if it is a file system of its own. Each kernel takes `KERNEL_BYTES` there. */
+  bootBytes?: number;
   runningKernel: string;
   /** The boot loader's default, if that is not the newest kernel. */
   defaultKernel?: string;

@@ -9,12 +9,15 @@ import {
   formatPackageFile,
   getPackageFileName,
   getPackages,
+  getSource,
   hashPackageFile,
   isBuiltFrom,
   isNewer,
+  purgeKernels,
   selectPackages,
   testDpkgLock,
 } from '../model/packages.ts';
+import { listOldKernels } from '../model/old-kernels.ts';
 import { SECURITY_INDEX, SECURITY_SUITE } from '../model/package-lists.ts';
 import type { HostPackages, PackageOffer } from '../model/types.ts';
 import { type ToolCall, type ToolContext, toolError, toolOutput, type ToolReply, type ToolResult } from './tool.ts';
@@ -62,12 +65,17 @@ function readOffers(context: ToolContext, call: AptCall): readonly PackageOffer[
   return parseJsonAs(world.disk(member).read(lists), isOfferList) ?? [];
 }
 
-/** Knows two kinds of preferences: one that forbids some source packages, and one that allows only some versions. */
-function readPins({ readFile }: ToolContext, { options }: AptCall): (offer: PackageOffer) => boolean {
+/** Knows two kinds of preferences: one that forbids some packages or their sources, and one that allows only some versions. */
+function readPins({ readFile, member }: ToolContext, { options }: AptCall): (offer: PackageOffer) => boolean {
   const path = options.get('Dir::Etc::Preferences');
   const preferences = (path === undefined ? null : readFile(path)) ?? '';
   const forbidden = preferences.match(/(?<= src:)[^:\s]+/g);
-  if (forbidden !== null) return (offer) => !isBuiltFrom(offer, forbidden);
+  if (forbidden !== null) {
+    const words = preferences.split(/\s/);
+    return (offer) =>
+      !words.includes(`${offer.name}:any`) &&
+      !isBuiltFrom({ ...offer, source: getSource(getPackages(member), offer.name) }, forbidden);
+  }
   if (!preferences.includes('Package: *\n')) return () => true;
   return ({ name, version }) => preferences.includes(`Package: ${name}\nPin: version ${version}\n`);
 }
@@ -86,6 +94,10 @@ function getSuite({ isSecurity }: Pick<PackageOffer, 'isSecurity'>): string {
 
 function simulate(context: ToolContext, call: AptCall): ToolResult {
   const packages = getPackages(context.member);
+  if (call.verb === 'autoremove' || call.verb === 'purge') {
+    const removed = call.verb === 'purge' ? call.names : listOldKernels(packages);
+    return toolOutput(removed.map((name) => `Remv ${name}\n`).join(''));
+  }
   const selected = select(context, call);
   const lines = selected.map((offer) => {
     const from = packages.installed[offer.name]?.version;
@@ -119,6 +131,11 @@ function install(context: ToolContext, call: AptCall): ToolReply {
   };
 }
 
+function purge({ world, member }: ToolContext, { names }: AptCall): ToolResult {
+  purgeKernels(world, member, names);
+  return toolOutput();
+}
+
 function check({ member }: ToolContext): ToolResult {
   const error = testDpkgLock(member);
   return error === null ? toolOutput() : toolError(error, APT_FAILED);
@@ -130,7 +147,7 @@ export function aptGet(context: ToolContext, { argv }: ToolCall): ToolReply {
   if (argv.includes('--download-only')) return toolOutput();
   if (argv.includes('$(DESCRIPTION)')) return toolOutput(`${MIRROR} ${SECURITY_SUITE}/main amd64 Packages\n`);
   if (call.verb === 'indextargets') return toolOutput(`${SECURITY_SUITE} ${context.root}/${SECURITY_INDEX}\n`);
-  const command = { update: updateLists, download, upgrade: install, check }[call.verb];
+  const command = { update: updateLists, download, upgrade: install, purge, check }[call.verb];
   return command?.(context, call) ?? toolError(`E: Invalid operation ${call.verb}`, APT_FAILED);
 }
 

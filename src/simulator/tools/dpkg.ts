@@ -1,7 +1,7 @@
 /** Fakes of `dpkg` and `dpkg-query`, which know the host's packages and that of the product. */
 import { getPackaging } from '../../domain/observation/packaging.ts';
 import { getLibraryPath } from '../model/package-files.ts';
-import { compareVersions, configurePackages, getPackages } from '../model/packages.ts';
+import { compareVersions, configurePackages, getPackages, getSource } from '../model/packages.ts';
 import { requireBuild } from '../model/world.ts';
 import { type ToolCall, type ToolContext, toolError, toolOutput, type ToolResult } from './tool.ts';
 
@@ -22,7 +22,7 @@ function describeHostPackages({ member }: ToolContext): readonly Fields[] {
     Package: name,
     Architecture: 'amd64',
     Version: version,
-    'source:Package': getPackages(member).offers.find((offer) => offer.name === name)?.source ?? name,
+    'source:Package': getSource(getPackages(member), name),
     'db:Status-Want': isHeld === true ? 'hold' : 'install',
     'db:Status-Status': isUnfinished === true ? 'half-configured' : 'installed',
     'db-fsys:Files': ` ${getLibraryPath(name)}\n`,
@@ -37,7 +37,11 @@ export function dpkgQuery(context: ToolContext, { argv }: ToolCall): ToolResult 
   const isAboutProduct = formatIndex !== argv.length - 1 && !format.includes('Files');
   if (isAboutProduct && pkg.hasSnapd) return toolError(`dpkg-query: no packages found matching ${argv.at(-1) ?? ''}`);
   if (argv[0] === '-S') return toolOutput(`${pkg.package}: ${pkg.daemon}\n`);
-  const rows = isAboutProduct ? [describeProduct(context)] : describeHostPackages(context);
+  const names = argv.slice(formatIndex + 1);
+  const named = describeHostPackages(context).filter(
+    (row) => names.length === 0 || names.includes(row['Package'] ?? ''),
+  );
+  const rows = isAboutProduct ? [describeProduct(context)] : named;
   return toolOutput(
     rows.map((row) => format.replaceAll(/\$\{(.+?)\}/g, (_, name: string) => row[name] ?? '')).join(''),
   );

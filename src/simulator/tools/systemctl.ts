@@ -4,6 +4,8 @@
  */
 import { getPackaging } from '../../domain/observation/packaging.ts';
 import { killDaemon } from '../model/advance.ts';
+import { findServicePid } from '../model/package-files.ts';
+import { restartService } from '../model/packages.ts';
 import { requestReboot } from '../model/reboot.ts';
 import { findActivatingChange, stopActivation } from '../model/snapd.ts';
 import type { SimulatedMember } from '../model/types.ts';
@@ -105,6 +107,11 @@ export function systemctl(context: ToolContext, call: ToolCall): ToolReply {
   if (timer !== null) return timer;
   if (args.verb === 'stop' && args.units.some((unit) => isTransient(member, unit))) {
     member.host.transientUnits = (member.host.transientUnits ?? []).filter((unit) => !args.units.includes(unit));
+    return toolOutput();
+  }
+  const [first = ''] = args.units;
+  if (args.verb === 'restart' && findServicePid(member.packages, first) !== null) {
+    restartService(world, member, first.replace(/\.service$/, ''));
     return toolOutput();
   }
   const masked = findBlockingMask(member, args);
@@ -217,6 +224,8 @@ function show(member: SimulatedMember, args: SystemctlArgs): ToolResult {
 }
 
 function getUnitProperties(member: SimulatedMember, unit: string): Readonly<Record<string, string>> {
+  const servicePid = findServicePid(member.packages, unit);
+  if (servicePid !== null) return { Id: unit, LoadState: 'loaded', ActiveState: 'active', MainPID: String(servicePid) };
   const role = findRole(member, unit);
   const isKnown = role !== undefined || isTimerActive(member, unit);
   const loadState = isMasked(member, unit) ? 'masked' : 'loaded';

@@ -1,3 +1,4 @@
+import { writeFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { describeEachClient, requireStdout } from '../../support/ssh/harness.ts';
 import type { ScriptedExec } from '../../support/ssh/ssh-server.ts';
@@ -11,6 +12,20 @@ function firstHangs(exec: ScriptedExec): void {
 }
 
 describeEachClient((harness) => {
+  test('a request for a new connection logs in again, and keeps the old one if that fails', async () => {
+    const server = await harness.serve({ onExec: (exec) => exec.exit(0) });
+    const transport = harness.transport();
+    const target = harness.world().target(server);
+    const login = { ...request, needsNewConnection: true };
+    await transport.exec(target, request);
+    expect(await transport.exec(target, login)).toMatchObject({ kind: 'exited' });
+    expect(server.connections).toHaveLength(2);
+
+    writeFileSync(target.ssh.knownHostsPath, '');
+    expect(await transport.exec(target, login)).toMatchObject({ kind: 'host-key-refused' });
+    expect(await transport.exec(target, request)).toMatchObject({ kind: 'exited' });
+  });
+
   describe('losing the connection while a command runs', () => {
     test('reports the command as lost after a FIN, and reconnects for the next command', async () => {
       const server = await harness.serve({ onExec: firstHangs });

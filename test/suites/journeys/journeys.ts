@@ -163,6 +163,31 @@ const DECISIONS: readonly Journey[] = [
     },
   },
   {
+    name: 'an urgent fix while the month is scheduled',
+    scenario: 'urgent-fix',
+    runs: ['update-hosts approved', 'update-hosts'],
+    async play(team) {
+      const help = await team.readHelp('update-hosts');
+      await team.type('ada', '/lxd update-hosts prod --at "in 2d"');
+      await team.approve();
+      const plan = await team.copy('ada', help, 'update-hosts', /--only/);
+      expect(joinTexts(plan)).toMatch(/Restart\s+ssh.*No\s+host\s+reboots/s);
+      expect(joinTexts(await team.approve())).toMatch(/none\s+rebooted.*Restarted\s+on\s+all\s+3\s+hosts:\s+ssh/s);
+      await team.followStatus();
+    },
+  },
+  {
+    name: 'an update without a reboot, and the reboot on its card',
+    scenario: 'urgent-fix',
+    runs: ['update-hosts', 'reboot'],
+    async play(team) {
+      await team.type('ada', '/lxd update-hosts prod m1 --no-reboot');
+      expect(joinTexts(await team.approve())).toMatch(/systemd-networkd\s+still\s+runs\s+old\s+code/);
+      await team.press('ada', /^Plan reboot$/);
+      await team.approve();
+    },
+  },
+  {
     name: 'an abort and the way back',
     scenario: 'evacuation-fails',
     runs: ['evacuate aborted', 'restore'],

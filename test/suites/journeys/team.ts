@@ -72,7 +72,17 @@ class Team {
   }
 
   status(person: Person = 'ada'): Promise<readonly Card[]> {
-    return this.#observe(person, () => this.#chat.type(person, '/lxd status'));
+    return this.type(person, '/lxd status');
+  }
+
+  type(person: Person, line: string): Promise<readonly Card[]> {
+    return this.#observe(person, () => this.#chat.type(person, line));
+  }
+
+  async readHelp(name: string): Promise<readonly Card[]> {
+    const help = await this.type('ada', `/lxd help ${name}`);
+    for (const { text } of help) this.#help.add(text);
+    return help;
   }
 
   /** Presses the newest button with this label. */
@@ -84,8 +94,9 @@ class Team {
   }
 
   /** Types the first command with this name that the cards show, leaving out a usage line. */
-  copy(person: Person, cards: readonly Card[], name: string): Promise<readonly Card[]> {
-    const matches = (command: string): boolean => getCommandName(command) === name && !/[<[]/.test(command);
+  copy(person: Person, cards: readonly Card[], name: string, pattern = /./): Promise<readonly Card[]> {
+    const matches = (command: string): boolean =>
+      getCommandName(command) === name && pattern.test(command) && !/[<[]/.test(command);
     const shown = cards.find(({ commands }) => commands.some(matches));
     const card = this.#chat.read(person).find(({ id }) => id === shown?.id);
     if (card === undefined) throw new Error(`${person} sees no command ${name}`);
@@ -94,9 +105,7 @@ class Team {
 
   /** Types the first example in the command's help and, if that is a dry run, the request that it ends with. */
   async tryExample(name: string): Promise<readonly Card[]> {
-    const help = await this.#observe('ada', () => this.#chat.type('ada', `/lxd help ${name}`));
-    for (const { text } of help) this.#help.add(text);
-    const cards = await this.copy('ada', help, name);
+    const cards = await this.copy('ada', await this.readHelp(name), name);
     return cards.some(({ text }) => text.includes('dry run')) ? this.copy('ada', cards, name) : cards;
   }
 

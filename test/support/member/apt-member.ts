@@ -19,6 +19,17 @@ const DAEMON = 'usr/libexec/incus/incusd';
 /** The directory of the apt to test, if that is not the machine's. */
 const APT_BIN = process.env['LOCKSTEP_TEST_APT'] ?? '/usr/bin';
 
+export const STAGED_RUN = 'r123abc';
+
+interface StagingOptions {
+  readonly isSecurityOnly?: boolean;
+  readonly isPreview?: boolean;
+  readonly only?: string;
+  readonly except?: string;
+  readonly run?: string;
+  readonly keep?: readonly string[];
+}
+
 export type MaintainerScripts = Partial<Record<'preinst' | 'postinst' | 'prerm' | 'postrm', string>>;
 
 export interface DummyPackage {
@@ -181,8 +192,9 @@ export class AptMember {
   }
 
   /** Stages the updates, and returns what Lockstep reads from the member's answer. */
-  stage(options: { readonly isSecurityOnly?: boolean; readonly isPreview?: boolean } = {}) {
-    const call = buildStageUpdatesCall({ isSecurityOnly: false, isPreview: false, ...options });
+  stage({ isSecurityOnly = false, isPreview = false, run = STAGED_RUN, keep = [], ...names }: StagingOptions = {}) {
+    const options = { ...names, ...(isSecurityOnly && { security: true }) };
+    const call = buildStageUpdatesCall({ options, run: isPreview ? null : run, keep });
     const { stdout, stderr, code } = this.root.call(call);
     const result = parseStepResult(call.command, stdout, code);
     if (result.kind !== 'said' || result.status !== 'done')
@@ -192,7 +204,7 @@ export class AptMember {
 
   /** Returns the note that a run records for `tidy-updates`. */
   tidy() {
-    const { stdout, code } = this.root.call(buildCall('tidy-updates', {}));
+    const { stdout, code } = this.root.call(buildCall('tidy-updates', { run: STAGED_RUN }));
     return LXD_STEP_CATALOG.readStep({ call: { kind: 'tidy-updates' } }, stdout, code).note;
   }
 

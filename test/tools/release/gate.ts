@@ -76,6 +76,7 @@ const MEMBER_STEPS = {
   ],
   'test/lxd/recovery-step-arguments.integration.test.ts': ON_SNAP,
   'test/lxd/reset-database-step.integration.test.ts': ON_SNAP,
+  'test/lxd/restart-services.integration.test.ts': ['only the harmless services', 'its configuration is broken'],
   'test/lxd/restore-leftovers.integration.test.ts': [
     'deb-incus a process that',
     'deb-incus an instance that is recorded here',
@@ -84,6 +85,7 @@ const MEMBER_STEPS = {
   ],
   'test/lxd/steps-on-files.integration.test.ts': ON_SNAP,
   'test/lxd/steps-on-services.integration.test.ts': ON_SNAP,
+  'test/lxd/update-selection.integration.test.ts': ["neither the running one's packages"],
 };
 
 const DECISIONS = {
@@ -150,6 +152,7 @@ const STORIES = {
     'repeats no installation',
   ],
   'test/app/fleet/upgrade-gate.integration.test.ts': ['of 3 members, number 1', 'the canary waits'],
+  'test/app/fleet/urgent-fix.integration.test.ts': ['a fault of the login'],
   'test/app/place.integration.test.ts': ['slack'],
   'test/app/privacy.sampled.test.ts': ['in slack'],
   'test/app/problems/health.integration.test.ts': NONE,

@@ -1,14 +1,23 @@
 # Selects this host's pending updates from current package lists, and downloads them. It changes nothing that is
 # installed, and can safely be sent again.
 #
-#   security=yes  only the security updates, and what they depend on
-#   preview=yes   download no package, and keep no file
+#   run=RUN          the run that will install them. Without it, this is a preview, which downloads and keeps nothing
+#   keep=RUN,...     the other runs whose files are still needed
+#   security=yes     only the security updates, and what they depend on
+#   only=NAME,...    only these packages, and what they depend on
+#   except=NAME,...  neither these packages, nor what depends on their new versions
 #
 # The records of lib/pending-updates.sh and lib/private-lists.sh come before the result, and these:
 #
 #   selected NAME FROM VERSION SHA256
 #   loaded NAME                        an update of this package, of any architecture, may make a reboot due
+#   restart SERVICE                    it may be restarted, and is outdated or will be
+#   removed NAME                       a package of an old kernel
+#   named NAME, excepted NAME          an installed package that `only` or `except` matches
+#   blocked NAME                       `except` keeps its update back
+#   unmatched NAME                     a name in `only` or `except` that matches no installed package
 . lib/outdated-services.sh
+. lib/package-names.sh
 . lib/private-lists.sh
 
 MAX_UPDATES=2000
@@ -16,7 +25,10 @@ MAX_UPDATES=2000
 define_stage_updates() {
   describe packages unlocked-change
   optional security is_one_of yes; is_security_only=$value
-  optional preview is_one_of yes; is_preview=$value
+  optional run is_run_id; run_id=$value
+  optional keep is_list_of 50 is_run_id; kept_runs=$value
+  optional only is_list_of 50 is_package_name; only_names=$value
+  optional except is_list_of 50 is_package_name; except_names=$value
 }
 
 require_supported_system() {
@@ -25,17 +37,27 @@ require_supported_system() {
   refused reason=unsupported-system "system=${system_id:-unknown}"
 }
 
+# A directory that no run needs becomes this run's, so that repeated requests neither download again nor fill the disk.
+adopt_unneeded_dir() {
+  unneeded_dir=$(print_unneeded_dirs "$kept_runs" | tail -n 1)
+  [ -n "$unneeded_dir" ] && [ ! -e "$APT_DIR" ] || return 0
+  flock -n "$UPDATES_PARENT/$unneeded_dir" mv -T "$UPDATES_PARENT/$unneeded_dir" "$APT_DIR"
+}
+
 # apt's unprivileged download user must be able to enter the directory.
 open_staging_dir() {
-  (umask 022 && mkdir -p "${UPDATES_DIR%/*}") || failed reason=folder
-  if [ -n "$is_preview" ]; then
-    preview_dir=$(mktemp -d "$UPDATES_DIR.XXXXXX") || failed reason=folder
+  (umask 022 && mkdir -p "$UPDATES_PARENT") || failed reason=folder
+  if [ -z "$run_id" ]; then
+    preview_dir=$(mktemp -d "$UPDATES_PARENT/$UPDATES_NAME.XXXXXX") || failed reason=folder
     trap 'rm -rf "$preview_dir"' EXIT
     trap 'exit 129' HUP PIPE TERM
+    use_updates_dir "$preview_dir"
+  else
+    ! is_unit_busy "$UPDATES_UNIT" || refused reason=in-use
+    use_run_updates_dir
+    adopt_unneeded_dir
   fi
-  use_updates_dir "${preview_dir:-$UPDATES_DIR}"
   (umask 022 && mkdir -p "$APT_DIR/archives/partial") && lock_updates_dir && chmod 755 "$APT_DIR" || failed reason=folder
-  [ -n "$is_preview" ] || ! is_unit_busy "$UPDATES_UNIT" || refused reason=in-use
   rm -rf "$manifest_file" "$APT_DIR/cancel" "$APT_DIR/sources.list" "$APT_DIR/sources.list.d"
 }
 
@@ -60,16 +82,39 @@ print_security_names() {
     $2 in is_included && / security/ { print $2 }' "$APT_DIR/all-records" | sort -u
 }
 
+# Reads package names, and prints those that are also the first word of one of these LINES.
+filter_names() { grep -xF "$(echo "$1" | cut -d ' ' -f 1)"; }
+
+apply_exceptions() {
+  print_exception_pins "$except_names" >>"$APT_DIR/selection.pref" || failed reason=write
+  selected=$(print_installations selection.pref upgrade --with-new-pkgs 2>"$APT_LOG") || fail_with_apt_error apt
+  print_named_packages "$except_names" | awk '{ print "excepted", $2 }'
+  echo "$allowed" | grep -vxF "$selected" | awk 'NF > 0 { print "blocked", $1 }'
+}
+
+# Narrows $selected to the requested updates and their dependencies. apt would add other packages of the same source.
+select_requested() {
+  requested=$(echo "$selected" | awk '$2 != "-" { print $1 }')
+  [ -z "$is_security_only" ] || requested=$(print_security_names | filter_names "$requested")
+  set --
+  if [ -n "$only_names" ]; then
+    named=$(print_named_packages "$only_names" | cut -d ' ' -f 2 | sort -u)
+    echo "$named" | sed -n 's/./named &/p'
+    requested=$(echo "$named" | filter_names "$requested")
+    set -- -o APT::Get::Upgrade-By-Source-Package=false --no-install-recommends
+  fi
+  # shellcheck disable=SC2086 # The names are split on purpose.
+  selected=$(print_installations selection.pref "$@" --no-remove install $requested 2>"$APT_LOG") || fail_with_apt_error apt
+}
+
 # Sets $selected to NAME FROM VERSION for each package to install. The installer has the last word: what its own
 # simulation would not install, such as a downgrade and whatever needs that, is dropped.
 select_updates() {
   print_update_records >"$APT_DIR/all-records" 2>"$APT_LOG" || fail_with_apt_error apt
   selected=$allowed
-  if [ -n "$is_security_only" ]; then
-    # shellcheck disable=SC2046 # The names are split on purpose.
-    selected=$(print_installations selection.pref --no-remove install $(print_security_names) 2>"$APT_LOG") ||
-      fail_with_apt_error apt
-  fi
+  print_unmatched_names "$only_names,$except_names" | sed 's/^/unmatched /'
+  [ -z "$except_names" ] || apply_exceptions
+  [ -z "$is_security_only$only_names" ] || select_requested
   [ "$(echo "$selected" | wc -l)" -le "$MAX_UPDATES" ] || refused reason=too-many-updates "limit=$MAX_UPDATES"
   manifest_file="$APT_DIR/manifest.new"
   while [ -n "$selected" ]; do
@@ -112,10 +157,19 @@ write_unpack_size() {
     END { printf "%.0f\n", (growth + largest) * 1024 }' "$APT_DIR/installed" - >"$APT_DIR/unpack-bytes" || failed reason=write
 }
 
-# A file from an earlier request is used again if its hash is right. `download` also copies from a local source.
+link_downloaded_files() {
+  for package_file in $(cut -d ' ' -f 4 "$manifest_file"); do
+    for other_file in "$UPDATES_PARENT/$UPDATES_NAME"*/archives/"$package_file"; do
+      [ -e "$APT_DIR/archives/$package_file" ] || ln "$other_file" "$APT_DIR/archives" 2>/dev/null
+    done
+  done
+}
+
+# A file from another request is used again if its hash is right. `download` also copies from a local source.
 # shellcheck disable=SC2046 # Names and versions have no spaces or wildcards.
 download_selected() {
   echo "$records" | cut -d ' ' -f 1-4 >"$manifest_file" || failed reason=write
+  link_downloaded_files
   missing_files=$(print_changed_files)
   missing=$(echo "$records" | awk -v files=" $(echo "$missing_files" | tr '\n' ' ')" 'index(files, " " $4 " ")')
   if [ -n "$missing" ]; then
@@ -132,27 +186,39 @@ download_selected() {
   sync -f "$APT_DIR" && mv -f "$manifest_file" "$APT_DIR/manifest" || failed reason=write
 }
 
-# A package counts if a running service has mapped one of its files, if it has the unit of such a service, which it
-# restarts, or if its script can ask for a reboot. Paths are compared without /usr, because dpkg may know a file under /lib.
+# An update outdates a running service that has mapped one of the package's files, or whose unit is one of them. It needs a
+# reboot unless that service may be restarted, and also if its script can ask for one. Paths are compared without /usr,
+# because dpkg may know a file under /lib.
 # shellcheck disable=SC2016,SC2046 # dpkg-query expands its own format, and the names are split on purpose.
 print_loaded_packages() {
   {
-    print_loaded_files | awk '{ print "used", $2 }'
-    print_service_processes | awk '{ sub(/@.*/, "@", $2); print "used /lib/systemd/system/" $2 ".service\nused /etc/init.d/" $2 }'
+    print_loaded_files | awk '{ print "used", $1, $2 }'
+    print_service_processes |
+      awk '{ sub(/@.*/, "@", $2); print "used", $2, "/lib/systemd/system/" $2 ".service\nused", $2, "/etc/init.d/" $2 }'
     dpkg-query -W -f 'package ${Package}\n${db-fsys:Files}' $(echo "$selected" | awk '$2 != "-" { print $1 }')
-  } | awk '{ path = $NF; sub(/^\/usr/, "", path) }
+  } | awk -v restartable="^($RESTARTABLE_SERVICES)\$" '{ path = $NF; sub(/^\/usr/, "", path) }
+    $1 == "used" && $2 ~ restartable { restarts[path] = restarts[path] "restart " $2 "\n"; next }
     $1 == "used" { is_used[path] = 1; next }
     $1 == "package" { name = $2; next }
-    path in is_used && !seen[name]++ { print "loaded", name }'
+    path in restarts { printf "%s", restarts[path] }
+    path in is_used { print "loaded", name }' | sort -u
   grep -ls reboot-required "$ROOT"/var/lib/dpkg/info/*.postinst | sed 's|.*/|loaded |; s/\(:.*\)*[.]postinst$//'
 }
 
+select_old_kernels() {
+  : >"$removals_file" || failed reason=write
+  has_new_kernel "$selected" || return 0
+  print_old_kernels >"$removals_file" || failed reason=write
+  require_boot_space "$(cat "$removals_file")"
+  sed 's/^/removed /' "$removals_file"
+}
+
 stage_selected() {
-  require_boot_space "$(print_new_packages "$selected")"
+  select_old_kernels
   describe_selected
   write_unpack_size
   require_unpack_space
-  [ -n "$is_preview" ] || download_selected
+  [ -z "$run_id" ] || download_selected
   { echo "$records" && echo "$selected"; } | awk 'NF > 3 { hash[$1] = $3; next } { print "selected", $0, hash[$1] }'
   print_loaded_packages
 }
@@ -164,6 +230,8 @@ run_stage_updates() {
   update_private_lists
   select_updates
   [ -z "$selected" ] || stage_selected
+  print_outdated_services | grep -xE "$RESTARTABLE_SERVICES" | sed 's/^/restart /'
   cat "$APT_DIR/all-records"
-  finish_done "packages=$(echo "$selected" | grep -c .)" "security-sources=$security_sources" ${is_security_only:+security=yes}
+  finish_done "packages=$(echo "$selected" | grep -c .)" "security-sources=$security_sources" \
+    ${is_security_only:+security=yes} ${only_names:+only=yes}
 }

@@ -2,12 +2,15 @@
 # that happens to the mirror or to the host's lists changes what an approved run installs.
 . lib/apt-checks.sh
 . lib/installer-unit.sh
+. lib/old-kernels.sh
 . lib/pending-updates.sh
 . lib/polled-step.sh
 . lib/saved-settings.sh
 . lib/staging-space.sh
 
-UPDATES_DIR="$ROOT/var/cache/lockstep-updates"
+# Each run has the directory NAME-RUN. The one directory of 0.8.0 has no suffix.
+UPDATES_PARENT="$ROOT/var/cache"
+UPDATES_NAME=lockstep-updates
 UPDATES_UNIT=lockstep-updates
 # The free space that must remain after the download, and after the installation: 256 MiB.
 UPDATES_RESERVE_BYTES=268435456
@@ -22,6 +25,18 @@ use_updates_dir() {
   query_dir=$1 query_options="$APT_OPTIONS -o Debug::NoLocking=1"
   # One line NAME VERSION SHA256 FILE for each package, sorted. The approval covers the first three fields.
   manifest_file="$1/manifest"
+  # The packages of old kernels that go before a new one is installed, sorted. The approval covers them too.
+  removals_file="$1/removals"
+}
+
+use_run_updates_dir() { use_updates_dir "$UPDATES_PARENT/$UPDATES_NAME${run_id:+-$run_id}"; }
+
+# print_unneeded_dirs RUN,...: prints the names of the directories that belong to none of these runs.
+print_unneeded_dirs() {
+  for staged_dir in "$UPDATES_PARENT/$UPDATES_NAME" "$UPDATES_PARENT/$UPDATES_NAME"-r??????; do
+    case ,$1, in *,"${staged_dir##*-}",*) continue ;; esac
+    [ ! -d "$staged_dir" ] || echo "${staged_dir##*/}"
+  done
 }
 
 # Opens the directory as descriptor 9, and locks it against a second call. Fails if there is none.
@@ -40,7 +55,8 @@ print_changed_files() {
 
 require_approved_files() {
   [ -s "$manifest_file" ] && [ -d "$APT_DIR/archives" ] || refused reason=updates-gone
-  [ "$(cut -d ' ' -f 1-3 "$manifest_file" | sha256sum | cut -c 1-64)" = "$approved_sha256" ] || refused reason=updates-replaced
+  staged_sha256=$({ cut -d ' ' -f 1-3 "$manifest_file" && sed 's/^/remove /' "$removals_file"; } | sha256sum | cut -c 1-64)
+  [ "$staged_sha256" = "$approved_sha256" ] || refused reason=updates-replaced
   changed_files=$(print_changed_files | cut -d _ -f 1 | paste -s -d ,)
   [ -z "$changed_files" ] || refused reason=updates-changed "$(print_label_value packages "$changed_files")"
 }
@@ -72,23 +88,11 @@ require_unpack_space() {
   require_staging_space "$ROOT/usr" "$(($(first_line "$APT_DIR/unpack-bytes") + UPDATES_RESERVE_BYTES))" /usr usr-full
 }
 
-# require_boot_space NAMES: apt does not check /boot, and a kernel that does not fit is left without an initrd. The files
-# of the running kernel are the estimate for a new one.
-require_boot_space() {
-  printf '%s\n' "$1" | grep -qE '^(linux-image-(unsigned-)?[0-9]|(proxmox|pve)-kernel-[0-9]|linux-image-.*zabbly)' || return 0
-  kernel_bytes=$(stat -c %s "$ROOT"/boot/*"-$(first_line "$PROC/sys/kernel/osrelease")" 2>/dev/null |
-    awk '{ sum += $1 } END { printf "%.0f", sum }')
-  [ "$kernel_bytes" = 0 ] || require_staging_space "$ROOT/boot" "$kernel_bytes" /boot boot-full
-}
-
-# print_new_packages LINES: prints the names of the new packages among lines that begin with NAME FROM.
-print_new_packages() { printf '%s\n' "$1" | awk '$2 == "-" { print $1 }'; }
-
-# An upgrade that is prepared still needs the wrapper.
+# Another run, or an upgrade that is prepared, still needs the wrapper.
 remove_staged_updates() {
   is_unit_busy "$UPDATES_UNIT" && waiting reason=apt-running
   rm -rf "$APT_DIR" || failed reason=remove
-  [ -e "$SAVED_SETTINGS_FILE" ] || rm -rf "$WRAPPER_DIR"
+  [ -e "$SAVED_SETTINGS_FILE" ] || [ -n "$(print_unneeded_dirs '')" ] || rm -rf "$WRAPPER_DIR"
 }
 
 # print_list_values KEY LINES: prints the number of lines, and as many of them as a value holds.

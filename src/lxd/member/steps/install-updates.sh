@@ -1,7 +1,9 @@
 # Installs the approved updates while the instances keep running. apt may choose only among the approved versions, and
 # skips a package that has since been held, pinned, removed or updated further. It runs in a unit of its own, so dpkg is
-# not interrupted when Lockstep or its connection goes away. No service is restarted.
+# not interrupted when Lockstep or its connection goes away. No service is restarted. Before a new kernel, it purges the
+# approved old ones that apt would still autoremove.
 . lib/host-updates.sh
+. lib/outdated-services.sh
 # ShellCheck checks this one on its own.
 # shellcheck source=/dev/null
 . scripts/install-updates.sh
@@ -18,10 +20,12 @@ define_install_updates() {
 
 # The run's own directory has these files, which outlast the staged ones.
 select_update_records() {
-  use_updates_dir "$UPDATES_DIR"
+  use_run_updates_dir
   record_dir="$LOCKSTEP_DIR/$run_id"
   # NAME FROM VERSION for each package that an attempt was to install. The first attempt creates `updates-began`.
   attempted_file="$record_dir/updates-attempted"
+  # The packages that an attempt was to purge.
+  purged_file="$record_dir/updates-purged"
   # `running` from just before the unit starts, then apt's exit code.
   outcome_file="$record_dir/updates-outcome"
 }
@@ -29,12 +33,16 @@ select_update_records() {
 start_updates_installer() {
   write_installer_script "$APT_DIR/install" print_install_updates_script \
     UPDATES_COMMAND "$installer_command" \
+    PURGE_COMMAND "${old_kernels:+$PURGE_COMMAND $old_kernels}" \
     OUTCOME_FILE "$outcome_file" \
     RESTART_LOG "$record_dir/updates-restarts" \
+    RESTARTABLE_SERVICES "$RESTARTABLE_SERVICES" \
+    REQUESTED_FILE "$record_dir/services-requested" \
     REBOOT_FLAG "$ROOT/var/run/reboot-required" \
     DAILY_LOCK "$ROOT/var/lib/apt/daily_lock" \
     SCRIPT_TIMEOUT_S "$UPDATES_SCRIPT_TIMEOUT_S" || failed reason=write
   [ -e "$record_dir/updates-began" ] || : >"$record_dir/updates-began"
+  echo "$old_kernels" >>"$purged_file" || failed reason=write
   echo "$installations" >>"$attempted_file" && echo running >"$outcome_file" && sync "$outcome_file" || failed reason=write
   start_transient_unit "$UPDATES_UNIT" sh "$APT_DIR/install" 9<&- || failed reason=systemctl
 }
@@ -59,6 +67,14 @@ print_update_states() {
     done
 }
 
+# The images come first, because the result may not have room for all names.
+print_purged_packages() {
+  remaining_packages=$(print_package_rows | cut -d ' ' -f 1)
+  purged=$(grep . "$purged_file" 2>/dev/null | grep -vxF "$remaining_packages" | sort -u)
+  echo "$purged" | grep -E "$KERNEL_IMAGE_PATTERN"
+  echo "$purged" | grep -vE "$KERNEL_IMAGE_PATTERN"
+}
+
 # dpkg and ucf put the package's version beside a configuration file that they keep.
 print_kept_files() {
   find "$ROOT/etc" \( -name '*.dpkg-dist' -o -name '*.ucf-dist' \) -newercc "$record_dir/updates-began" 2>/dev/null |
@@ -73,6 +89,7 @@ report_installed_updates() {
   set -f && finish_done "installed=$(echo "$update_states" | grep -c ' installed$')" \
     $(print_list_values present "$(echo "$update_states" | sed -n 's/ present$//p')") \
     $(print_list_values skipped "$(echo "$update_states" | sed -n 's/ skipped$//p')") \
+    $(print_list_values removed "$(print_purged_packages)") \
     $(print_list_values kept "$kept_files")
 }
 
@@ -103,7 +120,11 @@ run_install_updates() {
     require_approved_files
     simulate_installer updates-conflict
     [ -e "$attempted_file" ] || require_unpack_space
-    require_boot_space "$(print_new_packages "$installations")"
+    old_kernels=
+    if has_new_kernel "$installations"; then
+      old_kernels=$(print_old_kernels "$removals_file")
+      require_boot_space "$old_kernels"
+    fi
     start_updates_installer
   fi
   exec 9<&-

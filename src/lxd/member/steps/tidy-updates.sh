@@ -4,10 +4,11 @@
 
 define_tidy_updates() {
   describe packages change
+  optional run is_run_id; run_id=$value
 }
 
 run_tidy_updates() {
-  use_updates_dir "$UPDATES_DIR"
+  use_run_updates_dir
   lock_updates_dir || already
   records=$(fetch_lists -o Acquire::Retries=0 -o Acquire::http::Timeout=15 -o Acquire::https::Timeout=15 &&
     print_update_records 2>/dev/null) && is_counted=yes || is_counted=
@@ -18,6 +19,7 @@ run_tidy_updates() {
 }
 
 check_tidy_updates() {
-  [ -e "$UPDATES_DIR" ] || finish_done
+  use_run_updates_dir
+  [ -e "$APT_DIR" ] || finish_done
   not_done
 }

@@ -3,11 +3,12 @@
 
 define_verify_updates() {
   describe packages read
+  optional run is_run_id; run_id=$value
   required sha256 is_sha256; approved_sha256=$value
 }
 
 run_verify_updates() {
-  use_updates_dir "$UPDATES_DIR"
+  use_run_updates_dir
   require_approved_files
   finish_done
 }

@@ -4,7 +4,7 @@ import type { Machines } from '../machines.ts';
 export const LOCK_HOLDER_UNIT = 'lab-apt';
 export const BACKUP_FLAG = '/run/backup-running';
 
-const STAGED_FILES = '/var/cache/lockstep-updates/archives/*.deb';
+const STAGED_FILES = '/var/cache/lockstep-updates-*/archives/*.deb';
 
 const BEFORE_STOP = `#!/bin/sh
 echo "before-stop $*" >>/var/log/site-checks.log
