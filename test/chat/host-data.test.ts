@@ -104,12 +104,13 @@ test("the JSON of a host update has each host's result, and its packages only fo
   const none = { count: 0, names: [] };
   const kept = { count: 1, names: ['/etc/ssl/openssl.cnf.dpkg-dist'] };
   expect(DATA_SCHEMA.parse(runData(run)).hosts.map(({ result }) => result)).toEqual([
-    { reboot: 'not-due', installation: null, pending: null, reverted: null, unusedKernel: null },
+    { reboot: 'not-due', restarted: [], installation: null, pending: null, reverted: null, unusedKernel: null },
     {
       reboot: 'done',
+      restarted: [],
       reverted: null,
       unusedKernel: null,
-      installation: { installed: 1, present: none, skipped: none, kept },
+      installation: { installed: 1, present: none, skipped: none, kept, removed: none },
       pending: { count: 1, names: ['incus'], security: 0, securityUpdates: [], failedSources: [] },
     },
   ]);

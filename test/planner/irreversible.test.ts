@@ -20,7 +20,7 @@ const REVERSIBLE = `
   publish-raft-log reboot receive-file record-stopped refresh-snapd release-apt release-hold release-system-hold reload
   remount remove-lock remove-patch remove-transfers restart-snapd restore restore-backup restore-cohort
   restore-local-database resume rewrite-units run-sql set-healing set-hold set-noout set-up-member settle show-change
-  compare-instances record-instances tidy-updates verify-updates
+  check-login compare-instances record-instances restart-services tidy-updates verify-updates
   show-instance-log sql stage-certificate start start-shutdown-unit stop stop-activation stop-not-ready stop-plain
   stop-serving switch-channel tidy-upgrade unblock-store unset-noout update-members update-program use-host-zfs write-patch
   adopt-disk show-disk record-running restart-instance start-lxcfs unset-ceph-flag

@@ -31,7 +31,9 @@ test('one approval updates all hosts, and reboots only those on which that is du
   expect(card.text).toMatch(
     /m3: 2 packages installed, no reboot was due.*sudoers\.dpkg-dist.*left out on all 3 hosts: ceph-common.*Still pending.*qemu/s,
   );
-  expect(card.text).toMatch(/m1 rebooted for replaced files that ssh had loaded\. m2 rebooted for kernel 6\.8\.0-83/);
+  expect(card.text).toMatch(
+    /m1 rebooted for replaced files that systemd-networkd had loaded\. m2 rebooted for kernel 6\.8\.0-83/,
+  );
 });
 
 test('updates that need no reboot stop no instance, and call no site check', async () => {

@@ -254,6 +254,21 @@ describe('old kernels', () => {
     expect(versions).toEqual([81, 82, 83].map((abi) => `6.8.0-${abi}-generic`));
   });
 
+  test('leave the way back from a bad kernel open', async () => {
+    const hosts = await startHosts([]);
+    for (const abi of [80, 81]) await installKernel(hosts, abi);
+    offerPackages(
+      hosts.site.member('m2'),
+      buildKernel(82).map((offer) => (offer.needs ? offer : { ...offer, harm: 'address' })),
+    );
+    const card = await hosts.request('update-hosts prod m2');
+    await hosts.approve(20);
+    expect(await hosts.readState()).toBe('paused');
+    expect(card.text).toContain('6.8.0-81-generic');
+    expect(hosts.listImpacts('m2', 'apt-purged')).toEqual(['apt-purged linux-image-6.8.0-79-generic']);
+    expect(hosts.getPackages('m2').installed).toHaveProperty(['linux-image-6.8.0-81-generic']);
+  });
+
   test('do not include the two that apt keeps, so a /boot for two refuses the request', async () => {
     const hosts = await startHosts([]);
     hosts.getPackages('m2').bootBytes = 2.5 * KERNEL_BYTES;
