@@ -83,7 +83,9 @@ const STEP_PARAMS: readonly StepParams[] = [
   { kind: 'tidy-upgrade', ...SNAP_STEP },
   { kind: 'verify-updates', sha256: 'a'.repeat(64) },
   { kind: 'install-updates', run: RUN, sha256: 'a'.repeat(64), waitS: 3600 },
-  { kind: 'tidy-updates' },
+  { kind: 'restart-services', run: RUN, unlessReboot: true },
+  { kind: 'check-login' },
+  { kind: 'tidy-updates', run: RUN },
   { kind: 'site-check', run: RUN, name: 'before-stop', waitS: 600 },
 ];
 

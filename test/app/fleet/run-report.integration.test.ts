@@ -33,7 +33,7 @@ test('a host update has its packages, its instances and what is left, behind a b
     'Changed configuration files on m2 and m3',
   ]);
   expect(report).toMatch(
-    /m2 and m3 rebooted for replaced files that ssh had loaded.*left out on m2 and m3: ceph-common \(/s,
+    /m2 and m3 rebooted for replaced files that systemd-networkd had loaded.*left out on m2 and m3: ceph-common \(/s,
   );
   const answers = await hosts.team.press('Dan', card, 'Report');
   expect(answers.map(({ file }) => file)).toContainEqual(expect.stringContaining('<h1>prod: 2 hosts updated'));
