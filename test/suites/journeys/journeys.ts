@@ -167,10 +167,9 @@ const DECISIONS: readonly Journey[] = [
     scenario: 'urgent-fix',
     runs: ['update-hosts approved', 'update-hosts'],
     async play(team) {
-      const help = await team.readHelp('update-hosts');
-      await team.type('ada', '/lxd update-hosts prod --at "in 2d"');
+      await team.typeFromHelp('update-hosts', 'prod --at "in 2d"');
       await team.approve();
-      const plan = await team.copy('ada', help, 'update-hosts', /--only/);
+      const plan = await team.copy('ada', await team.readHelp('update-hosts'), 'update-hosts', /--only/);
       expect(joinTexts(plan)).toMatch(/Restart\s+ssh.*No\s+host\s+reboots/s);
       expect(joinTexts(await team.approve())).toMatch(/none\s+rebooted.*Restarted\s+on\s+all\s+3\s+hosts:\s+ssh/s);
       await team.followStatus();
@@ -181,7 +180,7 @@ const DECISIONS: readonly Journey[] = [
     scenario: 'urgent-fix',
     runs: ['update-hosts', 'reboot'],
     async play(team) {
-      await team.type('ada', '/lxd update-hosts prod m1 --no-reboot');
+      await team.typeFromHelp('update-hosts', 'prod m1 --no-reboot');
       expect(joinTexts(await team.approve())).toMatch(/systemd-networkd\s+still\s+runs\s+old\s+code/);
       await team.press('ada', /^Plan reboot$/);
       await team.approve();

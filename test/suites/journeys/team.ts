@@ -72,17 +72,24 @@ class Team {
   }
 
   status(person: Person = 'ada'): Promise<readonly Card[]> {
-    return this.type(person, '/lxd status');
+    return this.#type(person, '/lxd status');
   }
 
-  type(person: Person, line: string): Promise<readonly Card[]> {
+  #type(person: Person, line: string): Promise<readonly Card[]> {
     return this.#observe(person, () => this.#chat.type(person, line));
   }
 
   async readHelp(name: string): Promise<readonly Card[]> {
-    const help = await this.type('ada', `/lxd help ${name}`);
+    const help = await this.#type('ada', `/lxd help ${name}`);
     for (const { text } of help) this.#help.add(text);
     return help;
+  }
+
+  /** Types the command as its help spells it, with other arguments. */
+  async typeFromHelp(name: string, words: string): Promise<readonly Card[]> {
+    const commands = (await this.readHelp(name)).flatMap((card) => card.commands);
+    const [prefix] = commands.find((command) => getCommandName(command) === name).split(' ');
+    return this.#type('ada', `${prefix} ${name} ${words}`);
   }
 
   /** Presses the newest button with this label. */

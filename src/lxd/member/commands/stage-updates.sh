@@ -158,11 +158,11 @@ write_unpack_size() {
 }
 
 link_downloaded_files() {
-  for package_file in $(cut -d ' ' -f 4 "$manifest_file"); do
+  while read -r _ _ _ package_file; do
     for other_file in "$UPDATES_PARENT/$UPDATES_NAME"*/archives/"$package_file"; do
       [ -e "$APT_DIR/archives/$package_file" ] || ln "$other_file" "$APT_DIR/archives" 2>/dev/null
     done
-  done
+  done <"$manifest_file"
 }
 
 # A file from another request is used again if its hash is right. `download` also copies from a local source.
