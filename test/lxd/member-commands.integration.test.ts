@@ -34,6 +34,7 @@ const UNLISTED = [
   'modinfo',
   'snap',
   'ss',
+  'sshd',
   'sudo',
   'systemd-run',
   'unsquashfs',

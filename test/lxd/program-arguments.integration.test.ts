@@ -20,6 +20,7 @@ const NUMBERS = /^[1-9]\d*(?:,[1-9]\d*)*$/;
 const RUN_IDS = /^r[0-9a-z]{6}(?:,r[0-9a-z]{6})*$/;
 const OWNERS = /^[A-Za-z0-9][A-Za-z0-9.-]*:r[0-9a-z]{6}(?:,[A-Za-z0-9][A-Za-z0-9.-]*:r[0-9a-z]{6})*$/;
 const HASH = /^[0-9a-f]{64}$/;
+const PACKAGE_NAMES = /^[a-z0-9][a-z0-9+.-]*(?:,[a-z0-9][a-z0-9+.-]*)*$/;
 const YES = ['yes', /^yes$/] as const;
 
 /** For each key, a valid value and a pattern that every accepted value must match. */
@@ -49,13 +50,16 @@ const ARGUMENTS: Record<string, readonly [string, RegExp]> = {
   'if-moved': YES,
   'services-only': YES,
   'in-service': YES,
+  keep: ['r123abc,r456def', /^r[0-9a-z]{6}(?:,r[0-9a-z]{6})*$/],
   'keep-store-blocked': YES,
   kill: YES,
   leaderless: YES,
   lifetime: ['600', NUMBERS],
   limit: ['600', NUMBERS],
   name: ['before-stop', /^(?:before-stop|after-start)$/],
-  preview: YES,
+  only: ['openssh,libstdc++6', PACKAGE_NAMES],
+  except: ['linux', PACKAGE_NAMES],
+  'unless-reboot': YES,
   security: YES,
   lines: ['200', NUMBERS],
   lock: ['ops:r123abc', OWNERS],

@@ -91,7 +91,6 @@ test('OpenSSH is updated and running while a month is scheduled, which then succ
       expect(await readOwnInstances()).toEqual(instances);
       expect(await listRebooted(lab, bootIds)).toEqual([]);
       expect(await runOnAll(lab, LIST_STAGED)).toEqual(ALL.map(() => `lockstep-updates-${month.data.run}`));
-      expect((await operator.ask('status lab', 'status')).card).not.toMatch(/reboot/i);
       expect(await readMonthState()).toBe('approved');
 
       const hasEnded = async () => !['approved', 'running'].includes(await readMonthState());
@@ -130,4 +129,9 @@ test('a broken sshd_config and a refused login pause the run, and socket activat
   expectSucceeded(await type(`resume ${run} retry`));
   expect(await runOnAll(lab, READ_LISTENER)).toEqual(ALL.map(() => '/usr/sbin/sshd'));
   expect(await runOnAll(lab, COUNT_PENDING_SSH)).toEqual(['1', '0', '0']);
+
+  // A busy host is read only after some time.
+  const readStatus = async () => JSON.stringify(requireLastData(await type('status lab'), 'status'));
+  await lab.waitUntil('the hosts have been read', async () => !(await readStatus()).includes('not-read'));
+  expect((await readStatus()).match(/"outdatedServices":\[.*?\]/g)).toEqual(ALL.map(() => '"outdatedServices":[]'));
 });

@@ -15,7 +15,7 @@ const HOSTS: Story['hosts'] = {
   m3: { updates: ['withoutReboot'], siteChecks: 'pass' },
 };
 /** The number of steps that each run sends. */
-const STEP_COUNTS = { 'update-hosts prod': 26, 'reboot prod --needed': 13 };
+const STEP_COUNTS = { 'update-hosts prod': 30, 'reboot prod --needed': 13 };
 /** The run must get over these without an operator. */
 const HARMLESS = ['kill', 'lost answer'];
 
