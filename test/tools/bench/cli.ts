@@ -68,7 +68,7 @@ const BENCHES: Readonly<Record<string, Bench>> = {
   },
   'update-hosts': {
     needs: [ROOT, ANSIBLE],
-    run: async (rounds) => (await import('./update-hosts-bench.ts')).benchUpdateHosts(rounds ?? 3),
+    run: async (rounds, options) => (await import('./update-hosts-bench.ts')).benchUpdateHosts(options, rounds ?? 3),
   },
   users: { needs: [ROOT], run: async (rounds) => (await import('./users-bench.ts')).benchUsers(rounds ?? 5) },
 };

@@ -38,6 +38,7 @@ import {
 } from './commands/lines.ts';
 import { type Members, startMembers } from './commands/members.ts';
 import { printTable, type Sample, sumCpuMs } from './commands/table.ts';
+import { selectNames } from './selection.ts';
 
 export type CommandsOptions = Partial<Record<'cli' | 'contents' | 'only' | 'via' | 'sizes' | 'rows', string>>;
 
@@ -69,8 +70,8 @@ const AT_TEN_TIMES = ['shell', 'slack', 'job'];
 
 export async function benchCommands(options: CommandsOptions, rounds: number): Promise<boolean> {
   const sizes = options.sizes?.split(',') ?? SIZES;
-  const vias = select(options.via, INTERFACES);
-  const contents = CONTENTS[select(options.contents, Object.keys(CONTENTS))[0]];
+  const vias = selectNames(options.via, INTERFACES);
+  const contents = CONTENTS[selectNames(options.contents, Object.keys(CONTENTS))[0]];
   const only = new RegExp(options.only ?? '');
   const shared = { cli: resolve(options.cli ?? CLI), contents, episode: await recordEpisode(contents), rounds, only };
   // The simulated members have thousands of small files. Only Lockstep's data is on disk.
@@ -91,12 +92,6 @@ export async function benchCommands(options: CommandsOptions, rounds: number): P
     }
   }
   return printTable(samples, Number(options.rows ?? 15)) && isComplete;
-}
-
-function select(list: string | undefined, all: readonly string[]): readonly string[] {
-  const names = list?.split(',') ?? all;
-  if (names.some((name) => !all.includes(name))) throw new Error(`${list}: choose from ${all.join(', ')}`);
-  return names;
 }
 
 function isSelected({ size, vias, only }: Stage, line: Line, via: Interface): boolean {

@@ -1,28 +1,60 @@
 /**
- * Compares `update-hosts` with two Ansible plays. Every turn gets a new cluster of three real members with Incus, a
+ * Compares `update-hosts` with Ansible plays. Every turn gets a new cluster of three real members with Incus, a
  * container of 1 GB on each member's local storage, and Debian's security updates pending. Lockstep's time includes its
  * start, planning, approval and verification, but no settle time. Requires root, because it uses the lab.
  */
 import { loadavg } from 'node:os';
 import { newDirectory, removeDirectories, writeConfig } from '../../support/lab/cluster.ts';
-import { findApproval, formatConsoleResult, requireLastData, runConsole } from '../../support/lab/console.ts';
-import { listRebooted, readBootIds, readVersions } from '../../support/lab/host-updates.ts';
+import { formatConsoleResult, requireLastData, runConsole } from '../../support/lab/console.ts';
+import { listOutdatedProcesses, listRebooted, readBootIds, readVersions } from '../../support/lab/host-updates.ts';
 import { ensureBuilt } from '../../support/runner/build.ts';
 import { type Lab, startLab } from '../lab/lab.ts';
 import { runOnAll, startMirror } from '../lab/updates/mirror.ts';
 import { offerUpdate } from '../lab/updates/offers.ts';
+import { allowOwnApproval } from './recovery/lockstep.ts';
 import { listLeaderLast, logStepTimes } from './rolling-runs.ts';
-import { formatRatio, printComparison, type Series } from './stats.ts';
+import { type Selection, selectNames } from './selection.ts';
+import { formatRatio, printComparison, type Ratio, type Series } from './stats.ts';
 import { type Play, runPlay } from './update-hosts/ansible.ts';
 import { monitorInstances } from './update-hosts/instance-downtime.ts';
 
-const MAX_RATIO_TO_USUAL_PLAY = 0.5;
-const MAX_RATIO_TO_TUNED_PLAY = 1.1;
 const CONTAINER_BYTES = 1_000_000_000;
 
-const CONTENDERS = ['upgrade-first', 'update-hosts', 'evacuate-first'] as const;
+type Contender = 'update-hosts' | Play;
+type Measure = 'totalMs' | 'downtimeMs';
 
-type Contender = (typeof CONTENDERS)[number];
+interface Scenario {
+  readonly name: string;
+  readonly title: string;
+  /** What the members need beside Ansible's own requirements. Every contender gets the same members. */
+  readonly packages: readonly string[];
+  readonly commands: readonly string[];
+  readonly reboots: boolean;
+  /** Each play, with the limits of Lockstep's ratio to it. */
+  readonly plays: readonly ({ readonly name: Play } & Partial<Record<Measure, number>>)[];
+}
+
+const SCENARIOS: readonly Scenario[] = [
+  {
+    name: 'reboot',
+    title: 'Updating and rebooting 3 hosts',
+    packages: [],
+    commands: ['update-hosts lab', 'approve --confirm-stop 3'],
+    reboots: true,
+    plays: [
+      { name: 'upgrade-first', totalMs: 1.5, downtimeMs: 1 },
+      { name: 'evacuate-first', downtimeMs: 0.5 },
+    ],
+  },
+  {
+    name: 'openssh',
+    title: 'Updating OpenSSH on 3 hosts',
+    packages: ['needrestart'],
+    commands: ['update-hosts lab --only openssh', 'approve'],
+    reboots: false,
+    plays: [{ name: 'needrestart' }],
+  },
+];
 
 interface Turn {
   readonly contender: Contender;
@@ -33,34 +65,56 @@ interface Turn {
   readonly versions: string;
 }
 
-/** Resolves to true if Lockstep stayed within both limits. */
-export async function benchUpdateHosts(rounds: number): Promise<boolean> {
+/** `only` selects scenarios, and `via` contenders. Resolves to true if every measured target is met. */
+export async function benchUpdateHosts({ only = '', via }: Selection, rounds: number): Promise<boolean> {
+  const names = selectNames(via, [...new Set(SCENARIOS.flatMap(listContenders))]);
+  const selected = SCENARIOS.filter(({ name }) => new RegExp(only).test(name))
+    .map((scenario) => ({ scenario, contenders: listContenders(scenario).filter((name) => names.includes(name)) }))
+    .filter(({ contenders }) => contenders.length > 0);
+  if (selected.length === 0) throw new Error('--only and --via select nothing');
   ensureBuilt();
   const lab = await startLab({ kind: 'real', packaging: 'incus' });
-  const turns: Turn[] = [];
   try {
-    for (let round = 0; round < rounds; round += 1) {
-      const first = round % CONTENDERS.length;
-      for (const contender of [...CONTENDERS.slice(first), ...CONTENDERS.slice(0, first)]) {
-        await prepareCluster(lab);
-        turns.push(await measure(lab, contender));
-      }
+    let isMet = true;
+    for (const { scenario, contenders } of selected) {
+      isMet = printResults(scenario, await measureRounds(lab, scenario, contenders, rounds), rounds) && isMet;
     }
+    return isMet;
   } finally {
     await lab.down();
     removeDirectories();
   }
+}
+
+function listContenders({ plays }: Scenario): readonly Contender[] {
+  return ['update-hosts', ...plays.map(({ name }) => name)];
+}
+
+async function measureRounds(
+  lab: Lab,
+  scenario: Scenario,
+  contenders: readonly Contender[],
+  rounds: number,
+): Promise<readonly Turn[]> {
+  const turns: Turn[] = [];
+  for (let round = 0; round < rounds; round += 1) {
+    const first = round % contenders.length;
+    for (const contender of [...contenders.slice(first), ...contenders.slice(0, first)]) {
+      await prepareCluster(lab, scenario);
+      turns.push(await measure(lab, scenario, contender));
+    }
+  }
   if (turns.some(({ versions }) => versions !== turns[0].versions)) {
     throw new Error('the contenders did not install the same updates');
   }
-  return printResults(turns, rounds);
+  return turns;
 }
 
-async function prepareCluster(lab: Lab): Promise<void> {
+async function prepareCluster(lab: Lab, { packages }: Scenario): Promise<void> {
   await lab.reset();
   const mirror = await startMirror(lab);
   await mirror.addSources('release');
-  await mirror.install('python3', 'python3-apt');
+  await mirror.install('python3', 'python3-apt', ...packages);
   process.stderr.write(`${await offerUpdate(lab, 'security')}\n`);
   // Lockstep never updates these, so the plays must not either.
   await runOnAll(lab, "dpkg-query -W -f '${Package}\\n' 'incus*' | xargs apt-mark hold");
@@ -73,11 +127,11 @@ async function prepareCluster(lab: Lab): Promise<void> {
   await lab.waitUntil('every member is online', async () => !(await listStates()).includes('OFFLINE'), 120);
 }
 
-async function measure(lab: Lab, contender: Contender): Promise<Turn> {
+async function measure(lab: Lab, scenario: Scenario, contender: Contender): Promise<Turn> {
   const readPlacement = (): Promise<string> => lab.must('m1', 'incus list -f csv -c nsL');
-  const [placement, bootIds] = [await readPlacement(), await readBootIds(lab)];
+  const [placement, bootIds, earlier] = [await readPlacement(), await readBootIds(lab), await readVersions(lab)];
   const { run, logDetails } =
-    contender === 'update-hosts' ? await prepareLockstep(lab) : await preparePlay(lab, contender);
+    contender === 'update-hosts' ? await prepareLockstep(lab, scenario) : await preparePlay(lab, contender);
 
   const monitor = monitorInstances(lab);
   const from = performance.now();
@@ -86,8 +140,16 @@ async function measure(lab: Lab, contender: Contender): Promise<Turn> {
   await lab.waitUntil('every instance is back', async () => (await readPlacement()) === placement, 60);
   const downtimes = [...monitor.stop().values()];
 
-  if ((await listRebooted(lab, bootIds)).length < lab.members.length) {
-    throw new Error(`${contender} did not reboot every host`);
+  const versions = await readVersions(lab);
+  if (versions.some((list, index) => list === earlier[index]))
+    throw new Error(`${contender} did not update every host`);
+  const rebooted = await listRebooted(lab, bootIds);
+  if (rebooted.length !== (scenario.reboots ? lab.members.length : 0)) {
+    throw new Error(`${contender} rebooted ${rebooted.length} hosts`);
+  }
+  // Open sessions keep the old code too, but their processes have another name.
+  if ((await listOutdatedProcesses(lab)).some((names) => /^sshd$/m.test(names))) {
+    throw new Error(`${contender} left the old sshd running`);
   }
   const load = loadavg()[0].toFixed(1);
   process.stderr.write(
@@ -95,7 +157,7 @@ async function measure(lab: Lab, contender: Contender): Promise<Turn> {
   );
   await logDetails?.();
   const downtimeMs = downtimes.reduce((sum, ms) => sum + ms, 0) / downtimes.length;
-  return { contender, totalMs, downtimeMs, versions: (await readVersions(lab)).join('\n') };
+  return { contender, totalMs, downtimeMs, versions: versions.join('\n') };
 }
 
 interface PreparedRun {
@@ -103,13 +165,13 @@ interface PreparedRun {
   readonly logDetails?: () => Promise<void>;
 }
 
-async function prepareLockstep(lab: Lab): Promise<PreparedRun> {
-  const config = await writeConfig(`${lab.clustersYaml}    reboot: {settleTime: 0s}\n`);
+/** One process plans and approves, as a service does. */
+async function prepareLockstep(lab: Lab, { commands }: Scenario): Promise<PreparedRun> {
+  const config = await writeConfig(`${allowOwnApproval(lab)}    reboot: {settleTime: 0s}\n`);
   const data = newDirectory();
   return {
     async run() {
-      const planned = await runConsole({ config, data, as: 'alice', commands: ['update-hosts lab'] });
-      const end = await runConsole({ config, data, as: 'bob', commands: [findApproval(planned)] });
+      const end = await runConsole({ config, data, as: 'alice', commands });
       if (requireLastData(end, 'run').state !== 'succeeded') throw new Error(formatConsoleResult(end).slice(-3000));
     },
     logDetails: () => logStepTimes(config, data),
@@ -121,18 +183,27 @@ async function preparePlay(lab: Lab, play: Play): Promise<PreparedRun> {
   return { run: () => runPlay(lab, play, members) };
 }
 
-function printResults(turns: readonly Turn[], rounds: number): boolean {
-  const compare = (title: string, key: 'downtimeMs' | 'totalMs', limits: readonly (number | null)[]): boolean => {
-    const [lockstep, ...plays] = ['update-hosts', 'evacuate-first', 'upgrade-first'].map(
+function printResults({ title, reboots, plays }: Scenario, turns: readonly Turn[], rounds: number): boolean {
+  const compare = (heading: string, key: Measure, judge: (series: readonly Series[]) => readonly Ratio[]): boolean => {
+    const series = [...new Set(turns.map(({ contender }) => contender))].map(
       (name): Series => ({ name, ms: turns.filter(({ contender }) => contender === name).map((turn) => turn[key]) }),
     );
-    const ratios = plays.map((play, index) =>
-      formatRatio(`update-hosts / ${play.name}`, lockstep, play, limits[index]),
-    );
-    return printComparison(`${title}, ${rounds} rounds`, [lockstep, ...plays], ratios);
+    return printComparison(`${heading}, ${rounds} rounds`, series, judge(series));
   };
-  compare('Updating and rebooting 3 hosts', 'totalMs', [null, null]);
-  return compare('Downtime per instance', 'downtimeMs', [MAX_RATIO_TO_USUAL_PLAY, MAX_RATIO_TO_TUNED_PLAY]);
+  const judgeRatios = (key: Measure) => (series: readonly Series[]) =>
+    plays.flatMap((play) => {
+      const [own, other] = ['update-hosts', play.name].map((wanted) => series.find(({ name }) => name === wanted));
+      return own && other ? formatRatio(`${own.name} / ${other.name}`, own, other, play[key] ?? null) : [];
+    });
+  const isFast = compare(title, 'totalMs', judgeRatios('totalMs'));
+  return (
+    compare('Downtime per instance', 'downtimeMs', reboots ? judgeRatios('downtimeMs') : judgeNoDowntime) && isFast
+  );
+}
+
+function judgeNoDowntime(series: readonly Series[]): readonly Ratio[] {
+  const met = series.every(({ ms }) => ms.every((downtimeMs) => downtimeMs === 0));
+  return [{ met, text: met ? 'no instance stopped' : 'an instance stopped   OVER' }];
 }
 
 function formatSeconds(ms: number): string {

@@ -36,13 +36,19 @@ export interface RecoveryResult {
 }
 
 /**
- * Plans and approves in one process, so that the SSH connections are open and the binaries are measured at approval, as
- * they are in a running service. A console has one login, so the requester approves: `/as` would start a new process.
+ * Returns a configuration with which one process can plan and approve, so that the SSH connections are open and the
+ * binaries are measured at approval, as they are in a running service. A console has one login, so the requester
+ * approves: `/as` would start a new process.
  */
+export function allowOwnApproval({ clustersYaml }: Lab): string {
+  return clustersYaml
+    .replace('allowRequester: false', 'allowRequester: true')
+    .replace('approvers: [console:bob]', 'approvers: [console:alice]');
+}
+
 export async function recover(lab: Lab, strategy: string): Promise<RecoveryResult> {
   const paths = { config: join(newDirectory(), 'clusters.yaml'), data: newDirectory() };
-  const ownApproval = lab.clustersYaml.replace('allowRequester: false', 'allowRequester: true');
-  writeFileSync(paths.config, ownApproval.replace('approvers: [console:bob]', 'approvers: [console:alice]'));
+  writeFileSync(paths.config, allowOwnApproval(lab));
   const commands = [`recover lab --strategy ${strategy}`, 'approve'];
   const held = await holdConsole(
     { ...paths, as: 'alice', commands },

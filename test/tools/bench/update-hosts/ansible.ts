@@ -7,7 +7,7 @@ import type { Lab } from '../../lab/lab.ts';
 import type { LabMember } from '../../lab/machines.ts';
 import { runProcess } from '../baselines.ts';
 
-export type Play = 'evacuate-first' | 'upgrade-first';
+export type Play = 'evacuate-first' | 'upgrade-first' | 'needrestart';
 
 /** The play goes through the members in the given order. */
 export async function runPlay(lab: Lab, play: Play, members: readonly LabMember[]): Promise<void> {
