@@ -22,6 +22,13 @@ const NOT_FOUND = 'Failed to get instance "gone": Instance not found';
 const BROKEN_TRANSFER =
   'Failed to migrate instance: Got error reading migration source: websocket: close 1000 (normal)';
 
+/** During the third wait for it, the client logs the file `third-log`. The wait ends once a word is recorded. */
+const COUNTING_SLEEP = `#!/bin/sh
+cd "$LOCKSTEP_ROOT/lxd" && [ "$1" = 0.05 ] && printf . >>waits || exit 0
+[ "$(cat waits)" = ... ] && [ -e third-log ] && mv third-log debug-log || exit 0
+timeout 20 sh -c 'until find .. -path "*/maintenance/events" -size +0 | grep -q .; do /bin/sleep 0.01; done'
+`;
+
 describeEachPackaging((suite) => {
   const dialect = suite.pkg.hasSnapd ? CURRENT_LXD : LXD_5_0_AND_INCUS;
   const play = (story: Story, files?: Files) => playStory(suite, dialect, story, files);
@@ -33,6 +40,17 @@ describeEachPackaging((suite) => {
       requests: [['rm instances/gone; put web away off 102']],
     });
     expect(result).toEqual({ status: 'done', changed: 'web', changes: [] });
+  });
+
+  test.for([
+    { log: 'level=debug msg="Connected to the websocket: ws://unix.socket/1.0/events?all-projects=true"', waits: 3 },
+    { log: null, waits: 20 },
+  ])('a request waits $waits times for a client that logs $log', ({ log, waits }) => {
+    const { root, run } = play({ step: EVACUATE, instances: {}, requests: [[''], ['']] });
+    root.standIn('sleep', COUNTING_SLEEP);
+    if (log !== null) root.put('lxd/third-log', `${log}\n`);
+    expect(run(RESTORE)).toEqual({ status: 'done', changes: [] });
+    expect(root.read('lxd/waits')).toHaveLength(waits);
   });
 
   test("a user's stop counts although the evacuation has moved the record from before it", () => {

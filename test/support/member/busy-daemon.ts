@@ -123,6 +123,7 @@ cd "$LOCKSTEP_ROOT/lxd" || exit 1
 trap 'cat events; rm monitoring; exit' TERM
 touch monitoring
 while :; do
+  if [ -e debug-log ]; then case $* in *--debug*) cat debug-log >&2 ;; esac; rm debug-log; fi
   if [ -e publishing ]; then cat events; : >events; rm publishing; fi
   /bin/sleep 0.02
 done

@@ -13,13 +13,17 @@ start_event_recording() {
   (
     exec 8>&- 9<&-
     {
-      "$CLIENT" monitor local: --all-projects --type=operation --format=json &
+      "$CLIENT" monitor local: --all-projects --type=operation --format=json --debug 2>&1 &
       flock "$EVENTS_FILE" true
       kill "$!"
     } | filter_events >>"$EVENTS_FILE"
   ) &
-  # The client does not say when it has connected. If it is late, the record lacks the word `begin`.
-  sleep 1
+  # If the client takes more than a second to connect, the record may lack the word `begin`.
+  connection_checks=0
+  until [ -s "$EVENTS_FILE" ] || [ "$connection_checks" = 20 ]; do
+    sleep 0.05
+    connection_checks=$((connection_checks + 1))
+  done
 }
 
 # Sets $events to the recorded words, each between spaces. It also waits for the other processes that read them.
@@ -32,6 +36,7 @@ end_event_recording() {
 
 # Events contain the secrets of sessions, so only these words are kept, in this order:
 #
+#   connected                                        the client's debug log says that it receives events
 #   begin                                            the record has all progress of the evacuation or restore
 #   Stopping:LABEL, Migrating:LABEL, Starting:LABEL  its progress
 #   user-start:LABEL                                 among those, a user started it here or began to move it here afterward
@@ -49,6 +54,10 @@ filter_events() {
       return match($0, "\"" name "\":\"[^\"]*") ? substr($0, RSTART + length(name) + 4, RLENGTH - length(name) - 4) : ""
     }
     function to_label(project, name) { return (project == "default" || project == "" ? "" : project "/") name }
+    !/^[{]/ {
+      if (/Connected to the websocket/) report("connected")
+      next
+    }
     {
       description = read_field("description"); status = read_field("status")
       is_new = !seen[read_field("id")]++

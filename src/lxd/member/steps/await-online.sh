@@ -51,7 +51,7 @@ run_await_online() {
       set -- reason=resources-down "$(print_label_value resources "$newly_unavailable")"
     fi
     [ "$(date +%s)" -lt "$deadline" ] || still_pending "$@"
-    sleep 0.5
+    sleep 0.2
   done
 }
 
