@@ -109,6 +109,30 @@ test.for(['before-intent', 'after-intent', 'after-exec', 'before-look', 'after-o
   },
 );
 
+test.for([
+  { recordMs: 999, probed: ['record-instances', 'reboot'] },
+  { recordMs: 1000, probed: ['record-instances', 'evacuate', 'reboot'] },
+])('after a record of $recordMs ms, a new probe precedes $probed', async ({ recordMs, probed }) => {
+  const { start, run, world, time } = await createRebootFixture();
+  const { probe } = world.prober;
+  let hasProbed = false;
+  world.prober.probe = () => {
+    hasProbed = true;
+    return probe();
+  };
+  const afterProbe: string[] = [];
+  const failpoints = createFailpoints();
+  failpoints.arm('before-intent', ({ id }) => {
+    const kind = id.replace(/^\d+-/, '');
+    if (hasProbed) afterProbe.push(kind);
+    hasProbed = false;
+    if (kind === 'record-instances') time.advance(recordMs);
+  });
+  await start({ failpoints }).start(RUN);
+  expect((await run()).state).toBe('succeeded');
+  expect(afterProbe.filter((kind) => kind !== 'hold-refreshes')).toEqual([...probed, ...probed, ...probed]);
+});
+
 test('waits for an operator after three restarts without progress', async () => {
   const { start, crashAt, run } = await createRebootFixture();
   for (let crashes = 0; crashes < 4; crashes += 1) await crashAt('before-look', 'evacuate@m1');

@@ -37,6 +37,16 @@ test('reloads each member once, and waits for it before the next', async () => {
   expect(world.sent).toEqual(['m1', 'm2', 'm3'].flatMap((member) => steps.map((step) => `${step}@${member}`)));
 });
 
+test('probes again before a reload, however quick the record of the instances was', async () => {
+  const fixture = await createRestartFixture();
+  fixture.world.onExec = (call) => {
+    if (call === 'record-instances@m2') fixture.world.member('m3').daemon = 'stopped';
+  };
+  await fixture.runner.start(RUN);
+  expect((await fixture.run()).state).toBe('paused');
+  expect(listReloads(fixture)).toEqual([1, 0, 0]);
+});
+
 test('pauses at a gate that stays closed, and continues on a retry once it is open', async () => {
   const fixture = await createRestartFixture();
   loseLastMember(fixture);

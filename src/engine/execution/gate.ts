@@ -48,6 +48,7 @@ import { checkFinishedHosts } from './updated-hosts.ts';
 const PROBE_INTERVAL_MS = 1_000;
 /** Most waits end with the next probe, and are worth an edit of the card only if probes take this long. */
 const SHOW_AFTER_MS = 3_000;
+const MAX_REUSED_PROBE_AGE_MS = 1_000;
 
 export interface ClosedGate {
   readonly kind: 'closed';
@@ -70,9 +71,23 @@ type GateResult =
 interface GateProbe {
   readonly snapshot: RunSnapshot;
   readonly record: RunInstanceRecord;
+  /** On the monotonic clock. */
+  readonly endedAt: number;
 }
 
 const PROBES_IN_PROGRESS = new WeakMap<RunContext, Promise<GateProbe>>();
+const PROBES_BEFORE_RECORD = new WeakMap<RunContext, GateProbe>();
+
+/**
+ * `record-instances` changes nothing, and has the gate of the step that follows it. If it was quick, that step is judged
+ * on the same probe, unless it stops a daemon. No later step may be, so every step calls this.
+ */
+function takeReusableProbe(context: RunContext, { stage }: Step): GateProbe | undefined {
+  const probe = PROBES_BEFORE_RECORD.get(context);
+  PROBES_BEFORE_RECORD.delete(context);
+  if (probe === undefined || mayStopOnlineDaemon(stage)) return undefined;
+  return context.deps.clock.monotonicMs() - probe.endedAt < MAX_REUSED_PROBE_AGE_MS ? probe : undefined;
+}
 
 /**
  * The parallel steps of a stage share one probe. A member runs one command at a time, so with a probe for each, the first
@@ -88,8 +103,9 @@ function joinProbe(context: RunContext, run: Run, step: Step): Promise<GateProbe
 
 async function probeForGate(context: RunContext, run: Run, { stage }: Step): Promise<GateProbe> {
   const snapshot = await reprobeForPlan(context, run, stage.gate);
+  const endedAt = context.deps.clock.monotonicMs();
   const record = await updateInstanceRecord(context.deps.store, context.journal.read(), snapshot.observation);
-  return { snapshot, record };
+  return { snapshot, record, endedAt };
 }
 
 /**
@@ -99,6 +115,7 @@ async function probeForGate(context: RunContext, run: Run, { stage }: Step): Pro
 export async function awaitGate(context: RunContext, run: Run, step: Step): Promise<GateResult> {
   const { gate } = step.stage;
   const waitS = findGateWaitS(step.stage);
+  let reusable = takeReusableProbe(context, step);
   if (waitS === null) return { kind: 'open', isExplained: false };
   const { deps, draining, journal } = context;
   const isCheckpoint = gate?.isCheckpoint === true && !mayHaveRun(requireStepRecord(run, step));
@@ -107,7 +124,9 @@ export async function awaitGate(context: RunContext, run: Run, step: Step): Prom
   let closedAt: number | undefined;
   let faultySince: number | undefined;
   for (;;) {
-    const { snapshot, record } = await joinProbe(context, run, step);
+    const probe = reusable ?? (await joinProbe(context, run, step));
+    const { snapshot, record } = probe;
+    reusable = undefined;
     const now = deps.clock.monotonicMs();
     if (draining.aborted || journal.read().abortRequestedBy !== null) return { kind: 'interrupted' };
     const waitedMs = now - (closedAt ?? now);
@@ -132,6 +151,7 @@ export async function awaitGate(context: RunContext, run: Run, step: Step): Prom
       if (reverted.length > 0) return { kind: 'closed', why: reverted };
     }
     if (isOpen) {
+      if (step.call.kind === 'record-instances') PROBES_BEFORE_RECORD.set(context, probe);
       const delay = explainShutdownDelay(input, step);
       if (delay !== null || closedAt !== undefined) await showWait(context, delay);
       return { kind: 'open', isExplained: delay !== null };
