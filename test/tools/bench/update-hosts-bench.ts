@@ -9,7 +9,7 @@ import { formatConsoleResult, requireLastData, runConsole } from '../../support/
 import { listOutdatedProcesses, listRebooted, readBootIds, readVersions } from '../../support/lab/host-updates.ts';
 import { ensureBuilt } from '../../support/runner/build.ts';
 import { type Lab, startLab } from '../lab/lab.ts';
-import { runOnAll, startMirror } from '../lab/updates/mirror.ts';
+import { type Mirror, runOnAll, startMirror } from '../lab/updates/mirror.ts';
 import { offerUpdate } from '../lab/updates/offers.ts';
 import { allowOwnApproval } from './recovery/lockstep.ts';
 import { listLeaderLast, logStepTimes } from './rolling-runs.ts';
@@ -26,8 +26,8 @@ type Measure = 'totalMs' | 'downtimeMs';
 interface Scenario {
   readonly name: string;
   readonly title: string;
-  /** What the members need beside Ansible's own requirements. Every contender gets the same members. */
-  readonly packages: readonly string[];
+  /** Changes the members for every contender. */
+  readonly prepare?: (lab: Lab, mirror: Mirror) => Promise<void>;
   readonly commands: readonly string[];
   readonly reboots: boolean;
   /** Each play, with the limits of Lockstep's ratio to it. */
@@ -38,7 +38,6 @@ const SCENARIOS: readonly Scenario[] = [
   {
     name: 'reboot',
     title: 'Updating and rebooting 3 hosts',
-    packages: [],
     commands: ['update-hosts lab', 'approve --confirm-stop 3'],
     reboots: true,
     plays: [
@@ -49,7 +48,7 @@ const SCENARIOS: readonly Scenario[] = [
   {
     name: 'openssh',
     title: 'Updating OpenSSH on 3 hosts',
-    packages: ['needrestart'],
+    prepare: prepareOpenSshUpdate,
     commands: ['update-hosts lab --only openssh', 'approve'],
     reboots: false,
     plays: [{ name: 'needrestart' }],
@@ -110,12 +109,13 @@ async function measureRounds(
   return turns;
 }
 
-async function prepareCluster(lab: Lab, { packages }: Scenario): Promise<void> {
+async function prepareCluster(lab: Lab, { prepare }: Scenario): Promise<void> {
   await lab.reset();
   const mirror = await startMirror(lab);
   await mirror.addSources('release');
-  await mirror.install('python3', 'python3-apt', ...packages);
+  await mirror.install('python3', 'python3-apt');
   process.stderr.write(`${await offerUpdate(lab, 'security')}\n`);
+  await prepare?.(lab, mirror);
   // Lockstep never updates these, so the plays must not either.
   await runOnAll(lab, "dpkg-query -W -f '${Package}\\n' 'incus*' | xargs apt-mark hold");
   await runOnAll(
@@ -125,6 +125,14 @@ async function prepareCluster(lab: Lab, { packages }: Scenario): Promise<void> {
   // On a slow disk, a member may miss its heartbeats during that write.
   const listStates = (): Promise<string> => lab.must('m1', 'incus cluster list -f csv');
   await lab.waitUntil('every member is online', async () => !(await listStates()).includes('OFFLINE'), 120);
+}
+
+/** After a point release, the release suite has the newer OpenSSH. The members then go back to the security suite's. */
+async function prepareOpenSshUpdate(lab: Lab, mirror: Mirror): Promise<void> {
+  const oldest = await lab.must('m1', "apt-cache madison openssh-server | awk 'END { print $3 }'");
+  const packages = ['client', 'server', 'sftp-server'].map((name) => `openssh-${name}`);
+  await mirror.install('--allow-downgrades', 'needrestart', ...packages.map((name) => `${name}=${oldest}`));
+  await mirror.fetchFilesFor(`install ${packages.join(' ')}`);
 }
 
 async function measure(lab: Lab, scenario: Scenario, contender: Contender): Promise<Turn> {
