@@ -63,7 +63,7 @@ export async function benchReboot(rounds: number): Promise<boolean> {
       name: 'reboot',
       run: () => rebootWithLockstep(config, data),
       async cleanUp() {
-        await logStepTimes(config, data);
+        logStepTimes(data);
         data = newDirectory();
         await cleanUp();
       },

@@ -1,9 +1,7 @@
 /** What the benchmarks of `reboot` and `update-hosts` share. */
-import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { runConsole } from '../../support/lab/console.ts';
+import { openDatabase } from '../../../src/adapters/sqlite/driver.ts';
 import type { LabMember, Machines } from '../lab/machines.ts';
-import { extractTimes } from './recovery/lockstep.ts';
 
 /** Returns the members in Lockstep's order. */
 export async function listLeaderLast(lab: Machines, client: string): Promise<readonly LabMember[]> {
@@ -12,17 +10,23 @@ export async function listLeaderLast(lab: Machines, client: string): Promise<rea
 }
 
 /** Shows where the time of the run in this data directory went. The gates are evaluated between the steps. */
-export async function logStepTimes(config: string, data: string): Promise<void> {
-  // Only an export has all entries of a long run.
-  await runConsole({ config, data, as: 'alice', commands: ['timeline lab --format json'] });
-  const [file] = readdirSync(join(data, 'exports')).filter((name) => name.endsWith('.json'));
-  const { entries } = JSON.parse(readFileSync(join(data, 'exports', file), 'utf8'));
-  const { approvedAt, endedAt, stages } = extractTimes(entries, entries.find(({ run }) => run !== null).run);
-  const totals = new Map([['between steps', endedAt - approvedAt]]);
-  for (const { title, from, to } of stages) {
-    const kind = title.replace(/^\d+-/, '');
-    totals.set(kind, (totals.get(kind) ?? 0) + to - from);
-    totals.set('between steps', (totals.get('between steps') ?? 0) - (to - from));
+export function logStepTimes(data: string): void {
+  const database = openDatabase(join(data, 'lockstep.db'));
+  const runMs = Number(database.prepare('SELECT ended_at - started_at FROM run').pluck().get());
+  // The timeline has no entry for a read-only step that succeeds at once.
+  const stages = database
+    .prepare('SELECT id, MAX(ended_at) - MIN(started_at) AS ms FROM step WHERE attempts > 0 GROUP BY id')
+    .all() as readonly { readonly id: string; readonly ms: number }[];
+  database.close();
+  const totals = new Map([['between steps', stages.reduce((left, { ms }) => left - ms, runMs)]]);
+  for (const { id, ms } of stages) {
+    const kind = id.replace(/^\d+-/, '');
+    totals.set(kind, (totals.get(kind) ?? 0) + ms);
   }
-  process.stderr.write(`${[...totals].map(([name, ms]) => `${name} ${(ms / 1000).toFixed(1)} s`).join(', ')}\n`);
+  const parts = [...totals].sort(([, a], [, b]) => b - a).map(([name, ms]) => `${name} ${formatSeconds(ms)}`);
+  process.stderr.write(`${formatSeconds(runMs)} after the run's start: ${parts.join(', ')}\n`);
+}
+
+export function formatSeconds(ms: number): string {
+  return `${(ms / 1000).toFixed(1)} s`;
 }

@@ -12,7 +12,7 @@ import { type Lab, startLab } from '../lab/lab.ts';
 import { type Mirror, runOnAll, startMirror } from '../lab/updates/mirror.ts';
 import { offerUpdate } from '../lab/updates/offers.ts';
 import { allowOwnApproval } from './recovery/lockstep.ts';
-import { listLeaderLast, logStepTimes } from './rolling-runs.ts';
+import { formatSeconds, listLeaderLast, logStepTimes } from './rolling-runs.ts';
 import { type Selection, selectNames } from './selection.ts';
 import { formatRatio, printComparison, type Ratio, type Series } from './stats.ts';
 import { type Play, runPlay } from './update-hosts/ansible.ts';
@@ -163,14 +163,14 @@ async function measure(lab: Lab, scenario: Scenario, contender: Contender): Prom
   process.stderr.write(
     `${contender}: ${formatSeconds(totalMs)}, instances down for ${downtimes.map(formatSeconds).join(', ')}, load average ${load}\n`,
   );
-  await logDetails?.();
+  logDetails?.();
   const downtimeMs = downtimes.reduce((sum, ms) => sum + ms, 0) / downtimes.length;
   return { contender, totalMs, downtimeMs, versions: versions.join('\n') };
 }
 
 interface PreparedRun {
   readonly run: () => Promise<void>;
-  readonly logDetails?: () => Promise<void>;
+  readonly logDetails?: () => void;
 }
 
 /** One process plans and approves, as a service does. */
@@ -182,7 +182,7 @@ async function prepareLockstep(lab: Lab, { commands }: Scenario): Promise<Prepar
       const end = await runConsole({ config, data, as: 'alice', commands });
       if (requireLastData(end, 'run').state !== 'succeeded') throw new Error(formatConsoleResult(end).slice(-3000));
     },
-    logDetails: () => logStepTimes(config, data),
+    logDetails: () => logStepTimes(data),
   };
 }
 
@@ -212,8 +212,4 @@ function printResults({ title, reboots, plays }: Scenario, turns: readonly Turn[
 function judgeNoDowntime(series: readonly Series[]): readonly Ratio[] {
   const met = series.every(({ ms }) => ms.every((downtimeMs) => downtimeMs === 0));
   return [{ met, text: met ? 'no instance stopped' : 'an instance stopped   OVER' }];
-}
-
-function formatSeconds(ms: number): string {
-  return `${(ms / 1000).toFixed(1)} s`;
 }

@@ -71,7 +71,7 @@ function shownAt({ lines }: ConsoleResult): number {
   return Date.parse(card?.at ?? '');
 }
 
-export function extractTimes(
+function extractTimes(
   timeline: TimelineData['entries'],
   run: string,
 ): Pick<RecoveryResult, 'approvedAt' | 'startedAt' | 'endedAt' | 'stages'> {
