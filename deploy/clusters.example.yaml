@@ -50,7 +50,11 @@ clusters:
     #   to: "05:00"
     #   timezone: UTC
     #   exemptRepairs: true             # the repair of an outage may start at any time; default: false
-    # upgradeAfter: staging             # a scheduled upgrade, host update or reboot starts only if it has worked on that cluster
+    # updateSchedule:                   # Lockstep requests update-hosts itself, three working days ahead
+    #   when: second Tuesday 02:00      # or: every Tuesday 02:00
+    #   timezone: UTC
+    #   security: true                  # only security updates; default: false
+    # upgradeAfter: staging             # this cluster gets only what has worked on that one
     backups:                            # optional; backups on members are pruned after a successful run, if both rules allow it
       keep: 5                           # always keep this many of the newest backups
       olderThan: 30d                    # only remove backups older than this

@@ -45,7 +45,12 @@ groups:
           runbook: docs/operation.md#alerts
 
       - alert: LockstepSecurityUpdatesWaiting
-        expr: time() - lockstep_security_updates_since_timestamp_seconds > 7 * 86400 and on (instance, cluster) lockstep_watch_period_seconds > 0
+        # With an update schedule, only an update counts that a round should have installed.
+        expr: >-
+          (time() - lockstep_security_updates_since_timestamp_seconds > 7 * 86400
+            unless lockstep_security_updates_since_timestamp_seconds
+              >= on (instance, cluster) group_left lockstep_update_schedule_covered_timestamp_seconds)
+          and on (instance, cluster) lockstep_watch_period_seconds > 0
         for: 15m
         labels: {severity: warning}
         annotations:

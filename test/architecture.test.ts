@@ -114,6 +114,7 @@ const APP_MODULES = [
   'upgrade',
   'timeline',
   'watch',
+  'schedule',
   'inbound',
 ];
 
@@ -346,10 +347,10 @@ describe('architecture rules', () => {
     expect(SOURCES.filter(({ text }) => importsValues.test(text)).map(({ path }) => path)).toEqual([]);
   });
 
-  test('pure modules import no package or Node.js module except crypto', () => {
+  test('pure modules import no package or Node.js module except crypto and the calendar', () => {
     const violations = SOURCES.filter((file) => PURE_MODULES.includes(getModule(file.path))).flatMap((file) =>
       file.imports
-        .filter((name) => !name.startsWith('.') && name !== 'node:crypto')
+        .filter((name) => !name.startsWith('.') && name !== 'node:crypto' && name !== 'croner')
         .map((name) => `${file.path} imports ${name}`),
     );
     expect(violations).toEqual([]);

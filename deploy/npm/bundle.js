@@ -19,7 +19,7 @@ const CHUNKS = PROGRAMS.length > 0 ? FOLDER : join(FOLDER, 'chunks');
  */
 const BUNDLED_PACKAGES = ['yaml', 'zod'];
 /** `status` needs these too, and a CommonJS script cannot load the first two on every supported Node.js. */
-const SCRIPT_PACKAGES = ['fast-string-width', 'p-limit', 'node-ssh', 'ssh2'];
+const SCRIPT_PACKAGES = ['fast-string-width', 'p-limit', 'croner', 'node-ssh', 'ssh2'];
 const { dependencies, optionalDependencies } = JSON.parse(readFileSync(`${ROOT}package.json`, 'utf8'));
 
 /** Keeps `import.meta.url` pointing at each module's own compiled file, next to which it looks for other files. */

@@ -7,8 +7,10 @@ import { isIPv4, isIPv6 } from 'node:net';
 import { CLUSTER_NAME_PATTERN } from '../domain/common/ids.ts';
 import { CHATS, limitMentions, MAX_MENTIONS } from '../domain/common/person.ts';
 import { quoteForError } from '../domain/common/quoting.ts';
+import type { ChangeWindow, UpdateSchedule } from '../domain/observation/cluster-config.ts';
 import { foldName, SHARED_ACCOUNTS } from '../domain/policy/identity.ts';
 import {
+  CHANGE_WINDOW,
   CLUSTER_NAME,
   DEFAULT_PORT,
   HOST,
@@ -22,6 +24,7 @@ import { CLUSTER_CONFIG_ERRORS, type DuplicateMemberField } from './messages/clu
 import { formatEmptyKey } from './messages/yaml.ts';
 import { IDENTITY, mentionEntrySchema, type People, readPeople, roleEntrySchema } from './people.ts';
 import { checkSsh, type HostContext } from './ssh-rules.ts';
+import { findScheduleProblem, toUpdateSchedule, UPDATE_SCHEDULE } from './update-schedule.ts';
 import { isIndividual } from './values.ts';
 import { reportError, reportWarning, type ParseContext } from './yaml-document.ts';
 import { type Field, findField } from './yaml-fields.ts';
@@ -39,6 +42,7 @@ const NEVER_EMPTY: Readonly<Record<string, readonly string[]>> = {
   upgradeAfter: [],
   approvals: ['required', 'console'],
   changeWindow: ['days', 'timezone'],
+  updateSchedule: ['timezone', 'security', 'only', 'noReboot'],
 };
 
 export function checkRules(context: ParseContext, root: Field, hostContext: HostContext): void {
@@ -66,6 +70,7 @@ export function checkRules(context: ParseContext, root: Field, hostContext: Host
     checkApprovers(context, cluster, people);
     checkDays(context, findField(cluster, 'changeWindow'));
     checkUpgradeOrder(context, name, clusters);
+    checkUpdateSchedule(context, cluster, clusters);
   }
 }
 
@@ -243,4 +248,22 @@ function checkUpgradeOrder(context: ParseContext, name: string, clusters: Field)
   for (let next: string | undefined = first; next !== undefined && !chain.has(next); next = findFollowed(next))
     chain.add(next);
   if (chain.has(name)) reportError(context, field, CLUSTER_CONFIG_ERRORS.upgradeCycle([name, ...chain]));
+}
+
+function checkUpdateSchedule(context: ParseContext, cluster: Field, clusters: Field): void {
+  const field = findField(cluster, 'updateSchedule');
+  const schedule = findSchedule(cluster);
+  if (field === undefined || schedule === undefined) return;
+  const first = findField(clusters, tryParseField(findField(cluster, 'upgradeAfter'), CLUSTER_NAME) ?? '');
+  const problem = findScheduleProblem(schedule, findWindow(cluster), first && findSchedule(first));
+  if (problem !== null) reportError(context, field, problem);
+}
+
+function findSchedule(cluster: Field): UpdateSchedule | undefined {
+  const entry = tryParseField(findField(cluster, 'updateSchedule'), UPDATE_SCHEDULE);
+  return entry && toUpdateSchedule(entry, findWindow(cluster));
+}
+
+function findWindow(cluster: Field): ChangeWindow | undefined {
+  return tryParseField(findField(cluster, 'changeWindow'), CHANGE_WINDOW);
 }

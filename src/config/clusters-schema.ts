@@ -23,6 +23,7 @@ import {
 import { DAY_MS } from '../domain/time/units.ts';
 import { expandPath } from './paths.ts';
 import { IDENTITY, mentionEntrySchema, type People, principalListSchema, roleEntrySchema } from './people.ts';
+import { toUpdateSchedule, UPDATE_SCHEDULE } from './update-schedule.ts';
 import {
   parseChoice,
   parseClusterName,
@@ -115,7 +116,7 @@ function approvalsSchema(principals: z.ZodType<readonly string[]>): z.ZodType<Ap
   }));
 }
 
-const CHANGE_WINDOW: z.ZodType<ChangeWindow> = section({
+export const CHANGE_WINDOW: z.ZodType<ChangeWindow> = section({
   from: textAs(parseTimeOfDay),
   to: textAs(parseTimeOfDay),
   days: z.array(WEEKDAY).default([...WEEKDAYS]),
@@ -204,11 +205,13 @@ function clusterSchema(dirs: BaseDirs, people: People): z.ZodType<ClusterEntry> 
     approvals: orDefaults(approvalsSchema(principals)),
     changeWindow: orNull(CHANGE_WINDOW),
     upgradeAfter: CLUSTER_NAME.exactOptional(),
+    updateSchedule: UPDATE_SCHEDULE.optional(),
     backups: orDefaults(BACKUPS),
     reboot: REBOOT.exactOptional(),
     watch: orNull(section({ every: durationSchema('10s', '1d') })),
-  }).transform(({ members, ssh, watch, ...rest }) => ({
+  }).transform(({ members, ssh, watch, updateSchedule, ...rest }) => ({
     ...rest,
+    ...(updateSchedule && { updateSchedule: toUpdateSchedule(updateSchedule, rest.changeWindow) }),
     members: members.map((member) => toMember(member, ssh)),
     ssh: ssh.settings,
     watchEveryMs: watch?.every ?? null,

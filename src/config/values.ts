@@ -7,7 +7,8 @@ import { quoteForError } from '../domain/common/quoting.ts';
 import { parseDuration } from '../domain/time/duration.ts';
 import { err, ok, type Result } from '../domain/common/result.ts';
 import { isChatPrincipal } from '../domain/common/person.ts';
-import type { Member, Weekday } from '../domain/observation/cluster-config.ts';
+import type { Member } from '../domain/observation/cluster-config.ts';
+import type { Weekday } from '../domain/time/calendar.ts';
 import { parseHop } from '../domain/observation/ssh-route.ts';
 import {
   CLUSTER_NAME_PATTERN,

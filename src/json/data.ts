@@ -140,6 +140,7 @@ const status = z.strictObject({
     }),
   ),
   hosts: z.array(hostStatus).describe('The pending updates of each member.'),
+  nextUpdateAt: timestamp.nullable().describe('The next start in the update schedule. Null without one.'),
   checks,
   remediation,
   unchecked: z

@@ -88,7 +88,11 @@ const BUILDERS: { readonly [K in StepKind]: (params: StepParamsOf<K>) => CallArg
     wait: formatWaitSeconds(waitS),
   }),
   'verify-updates': ({ run, sha256 }) => ({ run: run && requireRunId(run), sha256: requireSha256(sha256) }),
-  'install-updates': ({ run, sha256 }) => ({ run: requireRunId(run), sha256: requireSha256(sha256) }),
+  'install-updates': ({ run, files, sha256 }) => ({
+    run: requireRunId(run),
+    files: files && requireRunId(files),
+    sha256: requireSha256(sha256),
+  }),
   'restart-services': ({ run, unlessReboot }) => ({ run: requireRunId(run), 'unless-reboot': unlessReboot && 'yes' }),
   'check-login': () => ({}),
   'tidy-updates': ({ run }) => ({ run: run && requireRunId(run) }),

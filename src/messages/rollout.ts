@@ -32,6 +32,10 @@ function formatObstacle(cluster: string, obstacle: RolloutObstacle, { run, chang
       return `the ${change} of ${cluster} (run ${obstacle.run}) did not succeed`;
     case 'no-run':
       return `Lockstep has run no ${run} on ${cluster} since ${clockTime(obstacle.since)}`;
+    case 'run-incomplete':
+      return `the maintenance window closed before run ${obstacle.run} had finished ${cluster}`;
+    case 'older-packages':
+      return `${cluster} does not have these versions of ${formatPackageNames(obstacle.names)}`;
     case 'reboot-due':
       return `${cluster} needs a reboot, and its ${change} has rebooted no host`;
     case 'incident-since':
@@ -59,11 +63,16 @@ function formatObstacle(cluster: string, obstacle: RolloutObstacle, { run, chang
   }
 }
 
+export function formatPackageNames(names: readonly string[]): string {
+  return listTruncated(names.map((name) => (name === 'linux' ? 'the kernel' : name)));
+}
+
 function findWayOut(cluster: string, { of }: RolloutObstacle, { run, suspect }: RolloutWords): string | null {
   const ways: Partial<Record<RolloutObstacle['of'], string>> = {
     'upgrade-failed': `If ${suspect} was not the cause, plan this ${run} without --at.`,
     'run-failed': `Repeat it there first, or plan this ${run} without --at.`,
     'no-run': 'Request one there first. It also counts if it finds nothing to do.',
+    'older-packages': `Update ${cluster} first, or leave those packages out with --except.`,
     'reboot-due': `Reboot ${cluster} first, or plan this ${run} without --at.`,
     'incident-since': `If ${suspect} was not the cause, plan this ${run} again once the incident is resolved.`,
     problem: `If ${suspect} is not the cause, repair the problem or accept its warning.`,
@@ -77,6 +86,16 @@ export function formatRolloutHeld(cluster: string, obstacle: RolloutObstacle, ty
   return joinSentences(held, findWayOut(cluster, obstacle, words));
 }
 
+export function formatUntestedPackages(cluster: string, names: readonly string[], isScheduled: boolean): string {
+  const outlook = isScheduled ? ` No run that is planned there brings them before the start.` : '';
+  return `This cluster is updated only after ${cluster}, which does not have these versions of ${formatPackageNames(names)}.${outlook}`;
+}
+
+export const UNTESTED_CHOICES = {
+  updateFirst: (cluster: string) => `Update ${cluster} first`,
+  leaveOut: () => 'Leave them out',
+} as const;
+
 /** For the card of a run that starts at once, and so is not held back. */
 export function formatRolloutWarning(cluster: string, obstacle: RolloutObstacle, type: RunType): string {
   const words = getWords(type);
@@ -89,7 +108,8 @@ export function formatScheduledRolloutWarning(cluster: string, obstacle: Rollout
 
 /** Completes `Starts: Thursday 02:00, if …`. */
 export function formatRolloutCondition(cluster: string, type: RunType): string {
-  return `${type === 'upgrade' ? 'this release' : `a ${getWords(type).run}`} has worked on ${cluster} until then`;
+  if (type === 'update-hosts') return `these packages have worked on ${cluster} until then`;
+  return `${type === 'upgrade' ? 'this release' : 'a reboot'} has worked on ${cluster} until then`;
 }
 
 export function formatKnownIncidents(cluster: string, incidents: readonly Incident[], type: RunType): string {

@@ -49,7 +49,7 @@ function findEventName(entry: TimelineEntry): WebhookEventName | null {
   if (payload?.code === 'reachable' || payload?.code === 'relapse') return null;
   if (payload?.code === 'reminder') return 'incident.updated';
   if (payload?.code === 'scheduled') return 'run.scheduled';
-  if (payload?.code === 'start-blocked') return 'warning';
+  if (payload?.code === 'start-blocked' || payload?.code === 'unplanned') return 'warning';
   if (payload?.code === 'watch-changed' || payload?.code === 'start-possible') return 'notice';
   if (entry.says?.some((one) => 'mentions' in one) === true)
     return entry.run === null ? 'incident.updated' : 'run.paused';

@@ -4,7 +4,6 @@
  *
  * Invariant: the rollout needs evidence that the change works there. Anything unknown holds it back.
  */
-import type { ClusterName } from '../domain/common/ids.ts';
 import { isHostMaintenance } from '../domain/common/operation-names.ts';
 import { assessHealth, listStaleEntries } from '../domain/diagnosis/health.ts';
 import type { Triage } from '../domain/remediation/triage.ts';
@@ -15,13 +14,17 @@ import type { RolloutObstacle, RunEvent } from '../domain/timeline/event-payload
 import { type KnownProblem, toProblemKey } from '../domain/observation/known-problems.ts';
 import { parseReleaseVersion } from '../domain/observation/release.ts';
 import type { UpgradeFacts } from '../domain/plan/effects.ts';
+import { isKernelPackage, type StagedPackage } from '../domain/plan/operations/host-updates.ts';
 import { buildRequest, type ProcedureRequest } from '../domain/plan/operations/requests.ts';
-import { isDowngrade, type Plan } from '../domain/plan/plan.ts';
+import { isDowngrade, type Plan, readProcedure } from '../domain/plan/plan.ts';
 import { listUnaccepted } from '../domain/problems/acceptance.ts';
 import { isEnded, isRunInProgress, type Run } from '../domain/run/run.ts';
 import { listAffectedMembers } from '../domain/run/steps.ts';
-import { doesWorkOf, type IdleRequest, listRoundRuns, type MaintenanceRound, needsNoRun } from './maintenance-round.ts';
+import { listHostsLeft } from '../domain/run/window-end.ts';
+import { listRoundRuns, type MaintenanceRound, needsNoRun } from './maintenance-round.ts';
+import { applyPlan, bringsAny, type HostVersions, listUntested } from './untested-packages.ts';
 
+const SELECTING_OPTIONS = ['security', 'only', 'except', 'no-reboot'];
 const REBOOT_IF_DUE: ProcedureRequest = { name: 'reboot', members: [], options: { needed: true } };
 
 /** What Lockstep has stored about a cluster. Runs and incidents are newest first. */
@@ -35,7 +38,10 @@ export interface ClusterHistory {
 export interface RolloutEvidence extends ClusterHistory {
   /** From a fresh probe, with the acceptances applied. */
   readonly diagnosis: Triage;
-  readonly idleRequests: readonly IdleRequest[];
+  /** When a reboot or a host update was refused because it had nothing to do. */
+  readonly idleAt: readonly number[];
+  /** The hosts whose packages could be read. They are read only for a host update. */
+  readonly hosts: readonly HostVersions[];
   /** The problems that were open before that probe. */
   readonly problems: readonly KnownProblem[];
   readonly formatTitle: (finding: Finding) => string;
@@ -43,7 +49,8 @@ export interface RolloutEvidence extends ClusterHistory {
 
 export type RolloutChange =
   | { readonly kind: 'upgrade'; readonly upgrade: UpgradeFacts }
-  | { readonly kind: 'maintenance'; readonly round: MaintenanceRound };
+  | { readonly kind: 'packages'; readonly packages: readonly StagedPackage[] }
+  | { readonly kind: 'reboot'; readonly round: MaintenanceRound };
 
 export interface Rollout extends Pick<Plan, 'startsAt' | 'knownIncidents'> {
   readonly change: RolloutChange;
@@ -95,7 +102,8 @@ function findPresentObstacle(trial: Trial, evidence: RolloutEvidence): RolloutOb
 }
 
 function assessTrial(change: RolloutChange, evidence: RolloutEvidence): Trial {
-  return change.kind === 'upgrade' ? assessUpgrade(change.upgrade, evidence) : assessRound(change.round, evidence);
+  if (change.kind === 'upgrade') return assessUpgrade(change.upgrade, evidence);
+  return change.kind === 'packages' ? assessPackages(change.packages, evidence) : assessRound(change.round, evidence);
 }
 
 function assessUpgrade(upgrade: UpgradeFacts, evidence: RolloutEvidence): Trial {
@@ -111,17 +119,45 @@ function assessUpgrade(upgrade: UpgradeFacts, evidence: RolloutEvidence): Trial 
   };
 }
 
+/** Harm counts from the first run that has brought one of the packages. */
+function assessPackages(packages: readonly StagedPackage[], evidence: RolloutEvidence): Trial {
+  const started = evidence.runs
+    .filter(({ strategy, startedAt }) => strategy === 'update-hosts' && startedAt !== null)
+    .toSorted((a, b) => (a.startedAt ?? 0) - (b.startedAt ?? 0));
+  const earliest = started.find(({ plan }) => bringsAny(plan, packages));
+  const latest = earliest && started.at(-1);
+  const names = toPackageNames(listUntested(packages, evidence.hosts));
+  const isRead = evidence.hosts.length >= listMembers(evidence.diagnosis).length;
+  return {
+    changedAt: earliest?.startedAt ?? null,
+    repaired: earliest?.incident ?? null,
+    failure: latest !== undefined && hasFailed(latest) ? { of: 'run-failed', run: latest.id } : null,
+    shortfall: names.length > 0 ? { of: 'older-packages', names } : isRead ? null : { of: 'unread' },
+  };
+}
+
+/** Returns the names as `--except` takes them, which for all parts of a kernel is `linux`. */
+function toPackageNames(packages: readonly StagedPackage[]): readonly string[] {
+  return [...new Set(packages.map((each) => (isKernelPackage(each) ? 'linux' : each.name)))].toSorted();
+}
+
+/** Names the packages that the first cluster will still lack at the start, after the runs that come before it there. */
+export function forecastUntested({ change, startsAt }: Rollout, { runs, hosts }: RolloutEvidence): readonly string[] {
+  if (change.kind !== 'packages') return [];
+  const earlier = runs.filter(({ state, plan }) => !isEnded(state) && (plan.startsAt ?? 0) < (startsAt ?? 0));
+  return toPackageNames(listUntested(change.packages, earlier.map(({ plan }) => plan).reduce(applyPlan, hosts)));
+}
+
 /** Harm counts from the round's earliest run, so that a later run with nothing to do cannot hide it. */
 function assessRound(round: MaintenanceRound, evidence: RolloutEvidence): Trial {
   const runs = listRoundRuns(round, evidence.runs);
   const earliest = runs.findLast(({ startedAt }) => startedAt !== null);
-  const counterpart = runs.find((run) => doesWorkOf(round, run.strategy));
-  const isMissing = counterpart === undefined && !needsNoRun(round, evidence.idleRequests);
-  const failed = [runs[0], counterpart].find((run) => run !== undefined && hasFailed(run));
+  const [latest] = runs;
+  const isMissing = latest === undefined && !needsNoRun(round, evidence.idleAt);
   return {
     changedAt: earliest?.startedAt ?? null,
     repaired: earliest?.incident ?? null,
-    failure: failed === undefined ? null : { of: 'run-failed', run: failed.id },
+    failure: latest !== undefined && hasFailed(latest) ? { of: 'run-failed', run: latest.id } : null,
     shortfall: isMissing ? { of: 'no-run', since: round.since } : findUnfinishedWork(runs, evidence),
   };
 }
@@ -130,6 +166,7 @@ function assessRound(round: MaintenanceRound, evidence: RolloutEvidence): Trial 
 function findUnfinishedWork(runs: readonly Run[], { diagnosis }: RolloutEvidence): RolloutObstacle | null {
   const waiting = runs.find(({ state }) => !isEnded(state));
   if (waiting !== undefined) return { of: 'run-waiting', run: waiting.id };
+  if (runs[0] !== undefined && listHostsLeft(runs[0]).length > 0) return { of: 'run-incomplete', run: runs[0].id };
   const isDue = diagnosis.findings.some(({ kind }) => kind === 'reboot-due');
   const hasRebooted = runs.some((run) => listAffectedMembers(run, 'reboot').length > 0);
   return isDue && !hasRebooted ? { of: 'reboot-due' } : null;
@@ -181,10 +218,11 @@ function listUpgrades({ version }: UpgradeFacts, { runs }: ClusterHistory): read
 }
 
 /** Whether the obstacle is part of a rollout that goes to plan, and so is no reason to warn before the start. */
-export function isExpected(obstacle: RolloutObstacle, rollout: Rollout, history: ClusterHistory): boolean {
+export function isExpected(obstacle: RolloutObstacle, rollout: Rollout, evidence: RolloutEvidence): boolean {
   if (obstacle.of === 'run-open' || obstacle.of === 'run-waiting') return true;
+  if (obstacle.of === 'older-packages') return forecastUntested(rollout, evidence).length === 0;
   if (obstacle.of !== 'other-release' || rollout.change.kind !== 'upgrade') return false;
-  const [latest] = listUpgrades(rollout.change.upgrade, history);
+  const [latest] = listUpgrades(rollout.change.upgrade, evidence);
   return latest === undefined || (!isEnded(latest.state) && (latest.plan.startsAt ?? 0) < (rollout.startsAt ?? 0));
 }
 
@@ -195,17 +233,24 @@ export function isLasting({ of }: RolloutObstacle): boolean {
 
 /** Whether the obstacle is that the first cluster needs a reboot or a host update. No upgrade has such an obstacle. */
 export function needsRunOnFirstCluster({ of }: RolloutObstacle): boolean {
-  return of === 'no-run' || of === 'run-failed' || of === 'reboot-due';
+  return ['no-run', 'run-failed', 'run-incomplete', 'reboot-due', 'older-packages'].includes(of);
 }
 
 /** Returns the next step for a run of this cluster that cannot start. */
-export function getStepAfterObstacle(why: RunEvent | undefined, cluster: ClusterName): RunEvent<'look' | 'go-first'> {
-  if (why?.code !== 'rollout-held') return { code: 'look', cluster };
+export function getStepAfterObstacle(why: RunEvent | undefined, plan: Plan): RunEvent<'look' | 'go-first'> {
+  if (why?.code !== 'rollout-held') return { code: 'look', cluster: plan.cluster };
   const { after, obstacle, strategy = 'upgrade' } = why;
   if (!needsRunOnFirstCluster(obstacle)) return { code: 'look', cluster: after };
   // Only a run that succeeds makes up for one that failed.
-  const needed = obstacle.of === 'reboot-due' || (obstacle.of === 'no-run' && strategy === 'reboot');
-  return { code: 'go-first', cluster: after, request: needed ? REBOOT_IF_DUE : buildRequest(strategy) };
+  const isNeeded = strategy === 'reboot' && obstacle.of !== 'run-failed';
+  return { code: 'go-first', cluster: after, request: isNeeded ? REBOOT_IF_DUE : buildFirstRequest(plan) };
+}
+
+/** Returns the request that gives all hosts of the first cluster the plan's selection of packages. */
+export function buildFirstRequest(plan: Plan): ProcedureRequest {
+  const { name, options } = readProcedure(plan);
+  const selection = Object.entries(options).filter(([key]) => SELECTING_OPTIONS.includes(key));
+  return { ...buildRequest(name), options: Object.fromEntries(selection) };
 }
 
 /** Two builds of one release differ only in their revision. */

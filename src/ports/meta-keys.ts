@@ -51,6 +51,10 @@ export const META_KEYS = {
   updateChecks: (cluster: ClusterName) => `offers:${cluster}`,
   /** The last readings of the hosts' pending updates. */
   hostUpdates: (cluster: ClusterName) => `host-updates:${cluster}`,
+  /** The next round of the update schedule, and what has become of its request. */
+  updateRound: (cluster: ClusterName) => `update-round:${cluster}`,
+  /** The run whose remaining hosts are yet to be requested for the next maintenance window. */
+  runWithHostsLeft: (cluster: ClusterName) => `hosts-left:${cluster}`,
   /** When the snap files staged on the members are due for cleanup (ms). */
   stagedUntil: (cluster: ClusterName) => `staged:${cluster}`,
   /** The chat location of the card that shows the progress of staging a snap. */

@@ -38,6 +38,7 @@ export interface Suggestion {
     | 'stop-in-place'
     | 'left-out'
     | 'package-names'
+    | 'except'
     | 'hold';
   readonly command: NextCommand;
 }

@@ -16,13 +16,14 @@ test('the example clusters.yaml gives nobody a role, and has no channel, jump ho
 });
 
 test('the placeholders of the example are valid once they are uncommented', () => {
-  const placeholder = /^( *)# (?= |(?:people|description|jump|channels|notify|roles|changeWindow):)/gm;
+  const placeholder = /^( *)# (?= |(?:people|description|jump|channels|notify|roles|changeWindow|updateSchedule):)/gm;
   const config = requireConfig({ yaml: EXAMPLE.replaceAll(placeholder, '$1') });
   expect(config.clusters).toEqual([
     {
       name: 'prod',
       people: [['slack:U01ALICE', 'discord:2233', 'console:alice']],
       description: 'Rack A',
+      updateSchedule: { week: 2, day: 'tue', time: '02:00', timezone: 'UTC', options: { security: true } },
       members: [
         { name: 'm1', host: '10.0.0.1', port: 22 },
         { name: 'm2', host: '10.0.0.2', port: 22 },

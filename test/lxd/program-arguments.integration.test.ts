@@ -82,6 +82,7 @@ const ARGUMENTS: Record<string, readonly [string, RegExp]> = {
   revision: ['33000', /^x?[1-9]\d*$/],
   rows: ['1,2', NUMBERS],
   run: ['r123abc', RUN_IDS],
+  files: ['r456def', RUN_IDS],
   runs: ['r123abc', RUN_IDS],
   schema: ['73', NUMBERS],
   seconds: ['1', NUMBERS],

@@ -14,6 +14,7 @@ import { withRunHistory } from '../../src/app/status/run-history.ts';
 import { readInstalledPackages, readMaintenanceFacts, readRaftLog, readRemovalFacts } from './model-readers.ts';
 import { createFailpoints } from '../../src/engine/failpoints.ts';
 import { processPendingApprovals } from '../../src/app/run/pending-approvals.ts';
+import { makeDueRequests } from '../../src/app/schedule/scheduler.ts';
 import { cleanUpStagedFiles } from '../../src/app/staged-snaps/cleanup.ts';
 import { startWatch } from '../../src/app/watch/start-watch.ts';
 import { saveWatchSetting } from '../../src/app/watch/watch-settings.ts';
@@ -224,9 +225,11 @@ export function startFleet(clusters, { slack, webhook }) {
     const repeat = async (everyMs: number, task: (deps) => Promise<void>): Promise<void> => {
       while ((await timers.sleep(everyMs)) === 'elapsed') await task(composed.deps);
     };
-    Promise.all([repeat(30_000, processPendingApprovals), repeat(60_000, cleanUpStagedFiles)]).catch((error: unknown) =>
-      errors.push(error),
-    );
+    Promise.all([
+      repeat(30_000, processPendingApprovals),
+      repeat(60_000, cleanUpStagedFiles),
+      repeat(30_000, makeDueRequests),
+    ]).catch((error: unknown) => errors.push(error));
     return { ...composed, life, watch: startWatch(composed.deps) };
   }
 

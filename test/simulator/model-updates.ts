@@ -27,7 +27,7 @@ import { type Answer, type Call, POLL_WAIT_S, stillPending } from './model-call.
 /** It lists the runs that have a directory, because a disk in memory has no directories. */
 const RUNS_FILE = 'run/staged-runs';
 const getDirectory = (run: string): string => `var/cache/lockstep-updates-${run}`;
-const getPath = ({ args }: Call, file: string): string => `${getDirectory(args.run)}/${file}`;
+const getPath = ({ args }: Call, file: string): string => `${getDirectory(args.files ?? args.run)}/${file}`;
 const LOCK_WAIT_S = 120;
 
 const hash = (text: string): string => createHash('sha256').update(text).digest('hex');
@@ -248,7 +248,7 @@ async function installUpdates(call: Call): Promise<string> {
   const packages = getPackages(member);
   const attempted: readonly string[] | null = readJson(disk, getAttemptsPath(call));
   if (args.mode === 'check') return attempted === null ? 'not-done' : awaitInstaller(call);
-  if (!listStagedRuns(disk).includes(args.run)) return 'refused reason=updates-gone';
+  if (!listStagedRuns(disk).includes(args.files ?? args.run)) return 'refused reason=updates-gone';
   if (packages.isInstalling || (attempted !== null && packages.error === null)) return awaitInstaller(call);
   const lockError = testDpkgLock(member);
   if (lockError !== null) {

@@ -17,6 +17,8 @@ export interface ScrapeData {
     readonly members: readonly string[];
     /** Monitoring interval, or null if the cluster is not monitored. */
     readonly watchEveryMs: number | null;
+    /** See `findCoveredUntil`. */
+    readonly updatesCoveredUntil?: number | undefined;
   }[];
   readonly runs: readonly { readonly strategy: RunType; readonly state: RunState; readonly count: number }[];
   /** Undelivered messages per platform. `oldestMs` is the age of the oldest one. */
@@ -104,6 +106,11 @@ export function createRegistry(version: string): MetricsRegistry {
     'cluster',
     'member',
   );
+  const coveredUntil = gauge(
+    'update_schedule_covered_timestamp_seconds',
+    'Unix time before which every update should have been installed by the update schedule',
+    'cluster',
+  );
   const lastProbeAt = gauge('last_probe_timestamp_seconds', 'Unix time at which the last probe finished', 'cluster');
   const lastProbeDuration = gauge('last_probe_duration_seconds', 'Duration of the last probe', 'cluster');
   const lastCompleteProbeAt = gauge(
@@ -152,6 +159,7 @@ export function createRegistry(version: string): MetricsRegistry {
     unknownUpdates,
     securitySince,
     rebootSince,
+    coveredUntil,
     lastProbeAt,
     lastProbeDuration,
     lastCompleteProbeAt,
@@ -194,7 +202,8 @@ export function createRegistry(version: string): MetricsRegistry {
 
   function updateGauges(data: ScrapeData): void {
     for (const each of scrapeGauges) each.reset();
-    for (const { name: cluster, members, watchEveryMs } of data.clusters) {
+    for (const { name: cluster, members, watchEveryMs, updatesCoveredUntil } of data.clusters) {
+      if (updatesCoveredUntil !== undefined) coveredUntil.set({ cluster }, updatesCoveredUntil / 1000);
       const probe = lastProbes.get(cluster);
       if (probe !== undefined) setProbeGauges(probe, members);
       if (watchEveryMs === null) continue;

@@ -32,6 +32,8 @@ export interface CommandContext {
   trackRun(run: RunId): void;
   /** Records that the text of a report is stored. Otherwise it is returned to the user when the command ends. */
   confirmSaved?(): void;
+  /** Records the packages for which a host update was refused, because the first cluster lacks their versions. */
+  noteUntested?(names: readonly string[]): void;
 }
 
 export interface CommandContextOptions {

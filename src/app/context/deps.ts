@@ -95,7 +95,7 @@ export interface AppDeps {
   readonly log: Log;
   readonly prober: Prober;
   /** Absent if this process does not ask the stop gate. */
-  readonly maintenance?: Pick<MaintenanceReader, 'read' | 'readAutomaticReboot'>;
+  readonly maintenance?: MaintenanceReader;
   /** Absent if this process does not read raft logs. */
   readonly raftLogs?: RaftLogReader;
   readonly ownHost?: OwnHost;

@@ -40,6 +40,7 @@ export function withInterruptibleWaits(deps: AppDeps, stopping: AbortSignal): Ap
       maintenance: {
         read: guard(maintenance.read.bind(maintenance)),
         readAutomaticReboot: guard(maintenance.readAutomaticReboot.bind(maintenance)),
+        readPackages: guard(maintenance.readPackages.bind(maintenance)),
       },
     }),
     ...(raftLogs && { raftLogs: { read: guard(raftLogs.read.bind(raftLogs)) } }),

@@ -128,9 +128,10 @@ function buildRun(
   { run: id, planned, compiled, reason }: PlanSubmission,
 ): Run {
   const createdAt = deps.clock.nowMs();
-  // The approval request expires no later than the scheduled start.
+  // The approval request expires no later than the scheduled start. Nobody would repeat one that Lockstep has made.
   const { startsAt } = planned.plan;
   const { expiresMs, scheduledExpiresMs = expiresMs } = cluster.approvals;
+  const maxWaitMs = person.actsFor === undefined ? scheduledExpiresMs : Infinity;
   return createRun({
     id,
     plan: planned.plan,
@@ -139,7 +140,7 @@ function buildRun(
     requesterDescribedAs: formatPerson(person),
     reason,
     createdAt,
-    expiresMs: startsAt === undefined ? expiresMs : Math.min(scheduledExpiresMs, startsAt - createdAt),
+    expiresMs: startsAt === undefined ? expiresMs : Math.min(maxWaitMs, startsAt - createdAt),
     codeVersion: deps.codeVersion,
   });
 }

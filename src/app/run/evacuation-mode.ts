@@ -7,12 +7,11 @@ import {
   type EvacuationMode,
   type EvacuationOptions,
 } from '../../domain/plan/operations/evacuation.ts';
-import { formatRequestCommand, type OperationRequest } from '../../domain/plan/operations/requests.ts';
+import type { OperationRequest } from '../../domain/plan/operations/requests.ts';
 import type { PlannerResult } from '../../planner/planner-result.ts';
 import { EVACUATION_MODE_LABELS } from '../../procedures/shared/messages.ts';
 import type { CommandButton } from '../button-tokens/command-button.ts';
-import { quoteIfNeeded } from '../parser/command-definition.ts';
-import type { PlanOptions } from './request-plan.ts';
+import { formatRequestLine, type PlanOptions } from './request-line.ts';
 
 export function parseEvacuationOptions(
   command: string,
@@ -33,17 +32,12 @@ export function parseEvacuationOptions(
 export function listModeChoices(
   result: PlannerResult,
   request: OperationRequest,
-  { at, reason, dryRun }: PlanOptions,
+  options: PlanOptions,
 ): readonly CommandButton[] {
   if (result.kind !== 'refusal' || result.reasons.some(({ code }) => code !== 'choice-required')) return [];
   const modes = new Set(result.reasons.flatMap(({ says }) => ('choices' in says ? says.choices : [])));
-  return [...modes].map((mode) => {
-    const words = [
-      formatRequestCommand(result.cluster, { ...request, options: { ...request.options, [mode]: true } }),
-      ...(at === null ? [] : ['--at', quoteIfNeeded(at)]),
-      ...(dryRun ? ['--dry-run'] : []),
-      ...(reason === null ? [] : ['--reason', quoteIfNeeded(reason)]),
-    ];
-    return { label: EVACUATION_MODE_LABELS[mode], line: words.join(' ') };
-  });
+  return [...modes].map((mode) => ({
+    label: EVACUATION_MODE_LABELS[mode],
+    line: formatRequestLine(result.cluster, { ...request, options: { ...request.options, [mode]: true } }, options),
+  }));
 }

@@ -24,11 +24,13 @@ export interface OperationValues {
   readonly 'dry-run': boolean;
 }
 
+/** `staged` are updates that the hosts already have, and that the plan takes as they are. */
 export async function requestOperation<N extends Operation>(
   ctx: CommandContext,
   cluster: ClusterConfig,
   request: OperationRequest<N>,
   { at, reason, 'dry-run': dryRun }: OperationValues,
+  staged?: StagedUpdates,
 ): Promise<void> {
   const options = { at, reason, dryRun };
   const refusalTitle = formatRefusedCommandTitle(request.name, cluster.name);
@@ -54,7 +56,7 @@ export async function requestOperation<N extends Operation>(
         ...(updates && { updates }),
       }),
   });
-  if (!isHostUpdate(request)) return requestPlan(ctx, cluster, options, buildPlanning());
+  if (!isHostUpdate(request) || staged !== undefined) return requestPlan(ctx, cluster, options, buildPlanning(staged));
   const run = requireRunId(ctx.deps.ids.runId());
   const proceed = (updates: StagedUpdates): Promise<void> =>
     requestPlan(ctx, cluster, options, { ...buildPlanning(updates), run });

@@ -1,15 +1,19 @@
 /**
- * Handles pending approval requests: posts one reminder halfway to the deadline, and a notice when the request expires.
+ * Handles pending approval requests: posts one reminder, and a notice when the request expires.
  */
 import type { ClusterName } from '../../domain/common/ids.ts';
+import { SCHEDULE_PRINCIPAL } from '../../domain/common/person.ts';
+import { listMorningsBefore } from '../../domain/time/calendar.ts';
+import { HOUR_MS } from '../../domain/time/units.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { buildOwnEntry, isByLockstep } from '../../domain/timeline/timeline.ts';
 import { formatRepairWithdrawn, formatRunEvents } from '../../messages/runs/run.ts';
+import { findCluster } from '../context/cluster-lookup.ts';
 import type { AppDeps } from '../context/deps.ts';
 import { getPackaging } from '../../domain/observation/packaging.ts';
 import type { Writing } from '../../ports/store.ts';
 
-type Deps = Pick<AppDeps, 'store' | 'clock' | 'outbox'>;
+type Deps = Pick<AppDeps, 'store' | 'clock' | 'outbox' | 'clusters'>;
 
 /** Expires overdue plans and announces the expiry in their threads. */
 export async function expirePlans(deps: Deps): Promise<void> {
@@ -36,9 +40,16 @@ export async function processPendingApprovals(deps: Deps): Promise<void> {
   const now = deps.clock.nowMs();
   await expirePlans(deps);
   const waiting = deps.store.listRuns({ states: ['awaiting-approval'] });
-  const halfExpired = waiting.filter(({ createdAt, expiresAt }) => now - createdAt >= (expiresAt - createdAt) / 2);
-  const reminded = await Promise.all(halfExpired.map((run) => remind(deps, run, now)));
+  const due = waiting.filter((run) => now >= getReminderTime(deps, run));
+  const reminded = await Promise.all(due.map((run) => remind(deps, run, now)));
   if (reminded.includes(true)) deps.outbox.kick();
+}
+
+/** A round of the update schedule waits for days, so its reminder comes on the last working day. Any other comes halfway. */
+function getReminderTime(deps: Deps, { cluster, requestedBy, createdAt, expiresAt }: Run): number {
+  const schedule = requestedBy === SCHEDULE_PRINCIPAL ? findCluster(deps, cluster)?.updateSchedule : undefined;
+  const morning = schedule && listMorningsBefore(expiresAt, schedule.timezone).at(-1);
+  return morning !== undefined && morning > createdAt + HOUR_MS ? morning : (createdAt + expiresAt) / 2;
 }
 
 /**

@@ -1,11 +1,13 @@
 /** Renders the message that posts a timeline entry, and chooses whom it mentions. */
-import { type Platform, isChatPrincipal } from '../../domain/common/person.ts';
+import { isHostMaintenance } from '../../domain/common/operation-names.ts';
+import { type Platform, isChatPrincipal, SCHEDULE_PRINCIPAL } from '../../domain/common/person.ts';
 import type { Action } from '../../chat/message.ts';
 import { alertMessage, eventMessage, warningMessage } from '../../chat/views/thread.ts';
 import { findUnreportedImpact } from '../../domain/incident/incident-impact.ts';
 import { findApprovalRequest } from '../../domain/run/admission.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { isByLockstep, type TimelineEntry } from '../../domain/timeline/timeline.ts';
+import { planAgainLabel } from '../../messages/answers/buttons.ts';
 import { omitNamedInstances } from '../../messages/cards/problem-lines.ts';
 import { formatTimelineSubject, TIMELINE_CARD } from '../../messages/cards/timeline.ts';
 import { formatImpact } from '../../messages/impact.ts';
@@ -15,6 +17,7 @@ import {
   buildAcceptActions,
   type CommandButton,
   getCommandLabel,
+  storeCommandActions,
 } from '../button-tokens/command-button.ts';
 import { canChange, findCluster } from '../context/cluster-lookup.ts';
 import type { AppDeps } from '../context/deps.ts';
@@ -37,6 +40,8 @@ import {
   loadLeadMentions,
   loadStoppedRunMentions,
 } from './mentions.ts';
+import { formatRequestLine } from './request-line.ts';
+import { chooseRetryTime } from './start-time.ts';
 
 export type RenderDeps = Pick<AppDeps, 'store' | 'clock' | 'clusters' | 'tokenKey' | 'codeVersion'>;
 
@@ -51,7 +56,7 @@ export async function renderEntry(
   const run = (entry.run === null ? null : deps.store.findRun(entry.run)) ?? undefined;
   const actions = asksForAcknowledgment(entry)
     ? loadAcknowledgeActions(deps, entry, platform)
-    : buildActions(deps, entry, platform);
+    : [...buildActions(deps, entry, platform), ...(await storePlanAgainActions(deps, entry, run))];
   const view = { entry, run, impact: loadImpact(deps, entry), actions };
   return {
     message:
@@ -116,6 +121,25 @@ function loadAcknowledgeActions(
   return [...acknowledge, ...buildCommandActions(tokenKey, [{ label: 'Status', line: `status ${cluster}` }])];
 }
 
+/** Scheduled work on the hosts that has no run, or whose run never started, can be requested again without typing. */
+function storePlanAgainActions(
+  deps: RenderDeps,
+  entry: TimelineEntry,
+  run: Run | undefined,
+): Promise<readonly Action[]> {
+  const line = entry.says?.find((event) => event.code === 'plan-again')?.command ?? findRetryLine(deps, entry, run);
+  return storeCommandActions(deps, line === undefined ? [] : [{ label: planAgainLabel(), line, style: 'primary' }]);
+}
+
+function findRetryLine(deps: RenderDeps, { kind }: TimelineEntry, run: Run | undefined): string | undefined {
+  const cluster = findCluster(deps, run?.cluster ?? '');
+  const { operation, startsAt } = run?.plan ?? {};
+  if ((kind !== 'expired' && kind !== 'run-stale') || !isHostMaintenance(operation?.name)) return undefined;
+  if (cluster === undefined || operation === undefined || startsAt === undefined) return undefined;
+  const at = chooseRetryTime(cluster, startsAt, deps.clock.nowMs());
+  return at === null ? undefined : formatRequestLine(cluster.name, operation, { at, reason: null, dryRun: false });
+}
+
 /** An alert offers its explanation, and an available update its plan, unless the cluster is read-only. */
 function buildActions(deps: RenderDeps, entry: TimelineEntry, platform: Platform): readonly Action[] {
   const { cluster, incident, says = [] } = entry;
@@ -160,6 +184,9 @@ function loadMentions(deps: RenderDeps, entry: TimelineEntry, run: Run | undefin
   if (entry.says?.some((event) => 'mentions' in event || (event.code === 'trouble' && 'change' in event)) === true)
     return loadIncidentMentions(deps, entry.cluster);
   const [payload] = entry.says ?? [];
+  if (payload?.code === 'unplanned') return getRequesterMentions(cluster, undefined);
+  if (run?.requestedBy === SCHEDULE_PRINCIPAL && (entry.kind === 'expired' || entry.kind === 'run-stale'))
+    return wasForetold(deps.store, run) ? [] : getRequesterMentions(cluster, run);
   if (payload?.code === 'start-blocked') return payload.notifies ? getRequesterMentions(cluster, run) : [];
   // Nobody is watching when a scheduled run fails to start. A reboot that ends with its upgrade is no further news.
   const isSequel = entry.says?.some(({ code }) => code === 'upgrade-not-done') === true;
@@ -173,4 +200,11 @@ function loadMentions(deps: RenderDeps, entry: TimelineEntry, run: Run | undefin
   if (!(isReminder || asksAgain) || run === undefined) return [];
   const isWaiting = run.state === 'awaiting-approval' || findApprovalRequest(run) !== undefined;
   return isWaiting ? getApproverMentions(cluster, run, deps.clock.nowMs()) : [];
+}
+
+/** Whether people were called because the run would not start, and have not heard since that it can. */
+function wasForetold(store: RenderDeps['store'], { id }: Run): boolean {
+  const forecasts = store.listTimeline({ run: id, kind: 'note' }).map(({ says }) => says?.[0]);
+  const last = forecasts.findLast((event) => event?.code === 'start-blocked' || event?.code === 'start-possible');
+  return last?.code === 'start-blocked' && last.notifies;
 }

@@ -3,7 +3,7 @@
  * approval.
  */
 import { planData, planDetailMessage, planMessage } from '../../chat/views/plan.ts';
-import { requireRunId, type RunId } from '../../domain/common/ids.ts';
+import { type ClusterName, requireRunId, type RunId } from '../../domain/common/ids.ts';
 import { formatPerson } from '../../domain/common/person.ts';
 import type { Diagnosis } from '../../domain/diagnosis/types.ts';
 import type { Operation, RunType } from '../../domain/common/operation-names.ts';
@@ -11,7 +11,7 @@ import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import { computePlanDigest } from '../../domain/plan/digest.ts';
 import type { Plan } from '../../domain/plan/plan.ts';
 import type { Refusal } from '../../domain/remediation/refusal.ts';
-import { findBlockingRun, OPEN_STATES, findPrecedingUpgrade } from '../../domain/run/run.ts';
+import { findBlockingRun, OPEN_STATES, findPrecedingUpgrade, type Run, type RunRequest } from '../../domain/run/run.ts';
 import type { ProbeResult } from '../../planner/inconclusive.ts';
 import { type PlannerResult, listRefusalCodes } from '../../planner/planner-result.ts';
 import { compilePlan } from '../../lxd/compile.ts';
@@ -20,6 +20,7 @@ import { formatPlannerResult } from '../../messages/planner-result.ts';
 import { formatChoices } from '../../messages/cards/answers.ts';
 import { type CommandButton, storeCommandActions } from '../button-tokens/command-button.ts';
 import type { CommandContext } from '../context/command-context.ts';
+import type { AppDeps } from '../context/deps.ts';
 import { renderRefusal } from '../context/error-replies.ts';
 import { findRoleRefusal } from '../context/role-checks.ts';
 import { buildUserEntry } from '../context/user-entry.ts';
@@ -30,21 +31,16 @@ import { planningPolicy } from '../status/probe-cluster.ts';
 import { submitForApproval, activeRunRefusal, type PlanSubmission } from './draft.ts';
 import { buildPlanFiles } from './plan-files.ts';
 import { loadDurationForecast } from './recommendation.ts';
+import type { PlanOptions } from './request-line.ts';
 import { loadRolloutContext } from './rollout-context.ts';
 import { describeWindow, resolveStartTime } from './start-time.ts';
+import { buildUntestedRefusal } from './untested-refusal.ts';
 import { expireOverdueRuns } from './visible-runs.ts';
 import type { ClusterObservation } from '../../domain/observation/observation.ts';
 import { getApprovalTerms } from '../../domain/policy/policy.ts';
 import { followUpgrade } from '../../planner/follow-upgrade.ts';
 import { markRepair } from '../../planner/repair.ts';
 import type { Store } from '../../ports/store.ts';
-
-export interface PlanOptions {
-  /** The start time as typed, or null to start on approval. */
-  readonly at: string | null;
-  readonly reason: string | null;
-  readonly dryRun: boolean;
-}
 
 export interface Planning {
   /** The requested operation. Absent for `recover`. */
@@ -72,11 +68,19 @@ export async function checkBeforeProbe(
   const roleRefusal = findRoleRefusal(ctx.person, 'operate', cluster);
   if (roleRefusal !== null) return roleRefusal;
   await expireOverdueRuns(ctx);
-  const open = dryRun ? [] : ctx.deps.store.listRuns({ cluster: cluster.name, states: OPEN_STATES });
-  // The start times are compared when the run is stored.
-  const follows = at === null ? undefined : findPrecedingUpgrade(open, type, Infinity)?.id;
-  const blocking = findBlockingRun(open, { type, follows, isScheduled: at !== null, at: ctx.deps.clock.nowMs() });
+  const blocking = dryRun ? null : loadBlockingRun(ctx.deps, cluster.name, { type, isScheduled: at !== null });
   return blocking === null ? null : activeRunRefusal(cluster, blocking);
+}
+
+export function loadBlockingRun(
+  { store, clock }: Pick<AppDeps, 'store' | 'clock'>,
+  cluster: ClusterName,
+  { type, isScheduled }: Pick<RunRequest, 'type' | 'isScheduled'>,
+): Run | null {
+  const open = store.listRuns({ cluster, states: OPEN_STATES });
+  // The start times are compared when the run is stored.
+  const follows = isScheduled ? findPrecedingUpgrade(open, type, Infinity)?.id : undefined;
+  return findBlockingRun(open, { type, follows, isScheduled, at: clock.nowMs() });
 }
 
 /** Call `checkBeforeProbe` first. */
@@ -87,7 +91,7 @@ export async function requestPlan(
   planning: Planning,
 ): Promise<void> {
   const { deps } = ctx;
-  const startsAt = resolveStartTime({ cluster, at, now: deps.clock.nowMs() });
+  const startsAt = resolveStartTime({ cluster, at, now: deps.clock.nowMs(), isUnlimited: 'actsFor' in ctx.person });
   if (!startsAt.ok) {
     await ctx.replyPrivately(startsAt.error);
     return;
@@ -111,7 +115,12 @@ export async function requestPlan(
     startsAt.value === null
       ? markRepair(answer.plan, inspection.diagnosis)
       : schedule(deps.store, answer.plan, startsAt.value);
-  const { plan: covered, card: rollout } = await loadRolloutContext(ctx, cluster, plan);
+  const { plan: covered, card: rollout, untested } = await loadRolloutContext(ctx, cluster, plan);
+  if (untested !== undefined) {
+    ctx.noteUntested?.(untested.names);
+    const { refusal, choices } = buildUntestedRefusal(plan, untested, { at, reason, dryRun });
+    return refusePlan(ctx, inspection, planning, refusal, choices);
+  }
   const planned = { ...answer, plan: covered };
   const compiled = compilePlan(planned.plan);
   if (dryRun) return showDryRun(ctx, cluster, { planned, compiled, reason, rollout }, inspection.answer);

@@ -1,4 +1,5 @@
 /** What the card of an upgrade, a host update or a reboot says about the same change on the other clusters. */
+import type { ClusterName } from '../../domain/common/ids.ts';
 import type { RunType } from '../../domain/common/operation-names.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import type { UpgradeFacts } from '../../domain/plan/effects.ts';
@@ -16,6 +17,7 @@ import {
   findRolloutObstacle,
   findStartedUpgrade,
   followsFirstCluster,
+  forecastUntested,
   isExpected,
   listIncidentsSinceChange,
   type Rollout,
@@ -32,10 +34,12 @@ import { probeCluster, REPORT_POLICY } from '../status/probe-cluster.ts';
 /** On a cluster that this one does not follow, an incident is named if it opens within this time after the upgrade. */
 const SUSPECT_MS = DAY_MS;
 
-interface RolloutContext {
+export interface RolloutContext {
   /** The plan with the incidents of which its card warns, so that the approval covers them. */
   readonly plan: Plan;
   readonly card?: RolloutCardContext;
+  /** Set if the plan has versions that the first cluster is known to lack at its start. */
+  readonly untested?: { readonly first: ClusterName; readonly names: readonly string[] };
 }
 
 export async function loadRolloutContext(
@@ -50,7 +54,9 @@ export async function loadRolloutContext(
   if (first === undefined) return { plan, card: { warnings: elsewhere } };
 
   const change = loadRolloutChange(ctx.deps.store, plan, ctx.deps.clock.nowMs());
-  const evidence = loadRolloutEvidence(ctx.deps, await probeCluster(ctx, first, REPORT_POLICY));
+  const evidence = await loadRolloutEvidence(ctx.deps, first, await probeCluster(ctx, first, REPORT_POLICY), change);
+  const names = forecastUntested({ ...plan, change }, evidence);
+  if (names.length > 0) return { plan, untested: { first: first.name, names } };
   const resolved = listIncidentsSinceChange(change, evidence).filter(({ state }) => state === 'resolved');
   const knownIncidents = resolved.map(({ id, reopens }) => ({ id, reopens }));
   const warnings = [

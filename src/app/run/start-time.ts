@@ -29,19 +29,27 @@ interface StartTimeRequest {
   /** The start time as typed, or null to start on approval. */
   readonly at: string | null;
   readonly now: number;
+  /** Set for Lockstep's own requests, whose times follow from the configuration. */
+  readonly isUnlimited?: boolean;
 }
 
 /**
  * Returns the start time in ms since the epoch. Returns null if the run starts on approval, which includes a change
  * window that is already open.
  */
-export function resolveStartTime({ cluster, at, now }: StartTimeRequest): Result<number | null, RenderedMessage> {
+export function resolveStartTime({
+  cluster,
+  at,
+  now,
+  isUnlimited,
+}: StartTimeRequest): Result<number | null, RenderedMessage> {
   if (at === null) return ok(null);
   if (at === WINDOW_KEYWORD) return resolveWindowStart(cluster, now);
   const timestamp = parseTimeOrDuration(at, now, 'next');
   if (!timestamp.ok) return inputError({ of: 'unread', typed: at, error: timestamp.error }, now);
   if (timestamp.value <= now) return inputError({ of: 'over', at: timestamp.value }, now);
-  if (timestamp.value - now > MAX_SCHEDULE_AHEAD_MS) return inputError({ of: 'too-far', at: timestamp.value }, now);
+  if (!isUnlimited && timestamp.value - now > MAX_SCHEDULE_AHEAD_MS)
+    return inputError({ of: 'too-far', at: timestamp.value }, now);
   const violation = checkChangeWindow(cluster, timestamp.value);
   if (violation === null) return ok(timestamp.value);
   const text = formatStartTimeError({ of: 'outside', at: timestamp.value, window: violation.says }, now);
@@ -54,6 +62,14 @@ export function repeatStartTime({ startsAt }: Pick<Plan, 'startsAt'>): string | 
   return startsAt === undefined ? null : clockTime(startsAt);
 }
 
+/** Returns the `--at` value for work that was meant to start at this time, or null if the cluster has no usual time. */
+export function chooseRetryTime(cluster: ClusterConfig, startsAt: number, now: number): string | null {
+  if (startsAt > now) return clockTime(startsAt);
+  const { changeWindow, updateSchedule } = cluster;
+  if (changeWindow !== null) return WINDOW_KEYWORD;
+  return updateSchedule === undefined ? null : `${updateSchedule.time} ${updateSchedule.timezone}`;
+}
+
 /** Returns what a plan's card says about the maintenance window in which it would start. */
 export function describeWindow(
   cluster: ClusterConfig | undefined,
@@ -62,7 +78,7 @@ export function describeWindow(
 ): Pick<PlanView, 'windowZone' | 'windowEndsAt'> {
   const window = cluster?.changeWindow ?? null;
   const endsAt = window !== null && isHostMaintenance(strategy) ? findWindowEnd(window, startsAt ?? now) : null;
-  return { windowZone: window?.timezone, windowEndsAt: endsAt };
+  return { windowZone: window?.timezone ?? cluster?.updateSchedule?.timezone, windowEndsAt: endsAt };
 }
 
 function resolveWindowStart(

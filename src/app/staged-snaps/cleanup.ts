@@ -145,7 +145,8 @@ function isCleanupDue({ store, clock }: Deps, files: StagedFiles): boolean {
   if (type === 'upgrade') return open.length === 0;
   // A member removes nothing while it installs.
   if (open.some(({ state }) => state === 'running')) return false;
-  return until !== CLEARED || kept.split(',').some((run) => !open.some(({ id }) => id === run));
+  const needed: readonly string[] = listRunsWithUpdates(store, cluster);
+  return until !== CLEARED || kept.split(',').some((run) => !needed.includes(run));
 }
 
 /** Returns the members that would accept the removal of staged files. Their access may have changed since staging. */

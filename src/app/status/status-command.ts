@@ -29,6 +29,7 @@ import { buildReportedTriage } from '../../advice/adapt-advice.ts';
 import { listOfferedWarnings } from '../../domain/problems/acceptance.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import { listHostUpdates } from '../../domain/diagnosis/host-updates.ts';
+import { findNextRound } from '../../domain/policy/update-rounds.ts';
 import { STATUS_POLICY } from './probe-cluster.ts';
 
 /** Probes the clusters concurrently and posts their cards in configuration order. */
@@ -44,6 +45,7 @@ async function postStatus(ctx: CommandContext, inspection: ClusterInspection, si
   const run = findActiveRun(ctx, inspection.cluster);
   const diagnosis = buildReportedTriage({ ...inspection, releases: ctx.deps.releases }, run);
   const hosts = listHostUpdates(inspection.observation);
+  const nextRound = findNextRound(ctx.deps.clusters, cluster, inspection.observation.endedAt);
   const root = await inspection.answer({
     message: statusMessage({
       cluster: cluster.name,
@@ -51,6 +53,7 @@ async function postStatus(ctx: CommandContext, inspection: ClusterInspection, si
       diagnosis,
       impact: assessImpact(inspection.observation, inspection.diagnosis),
       ...(inspection.observation.hostUpdates && { hosts }),
+      nextRound,
       at: inspection.observation.endedAt,
       tookMs: inspection.tookMs,
       run,
@@ -61,7 +64,7 @@ async function postStatus(ctx: CommandContext, inspection: ClusterInspection, si
           : buildAcceptActions(tokenKey, cluster.name, listOfferedWarnings(diagnosis))),
       ],
     }),
-    data: statusData(cluster.name, diagnosis, hosts),
+    data: statusData(cluster.name, diagnosis, hosts, nextRound),
   });
   const thread = ctx.address.thread ?? root;
   if (sinceMs !== null)

@@ -31,6 +31,7 @@ export const STORED_READINGS: z.ZodType<HostUpdatesReadings> = lenientRecord(
       .object({ stamp: z.string().nullable(), bootId: z.string().nullable(), outdated: z.array(z.string()) })
       .nullable(),
     securitySince: lenientRecord(z.number()),
+    securityFrom: lenientRecord(z.string()).exactOptional(),
   }),
 );
 

@@ -449,7 +449,7 @@ function stepsTable(run: Run): Block {
     run.plan.stages.map((stage, index) => {
       const steps = listStageRecords(run, stage);
       return [
-        steps.some(isSkipped) ? '–' : STEP_LABELS[getWorstStepState(steps)].slice(0, 1),
+        steps.every(isSkipped) ? '–' : STEP_LABELS[getWorstStepState(steps)].slice(0, 1),
         `${index + 1}. ${formatStageTitle(run.plan, stage, pkg)}`,
         formatStageMembers(steps),
       ];

@@ -35,6 +35,8 @@ import { findUnexplainedStops } from '../../domain/diagnosis/shared/unread-sourc
 import { listAccepted, listUnaccepted } from '../../domain/problems/acceptance.ts';
 import { ACCEPTANCE_TEXT } from '../../messages/acceptance.ts';
 import type { HostUpdates } from '../../domain/diagnosis/host-updates.ts';
+import type { UpdateRound } from '../../domain/policy/update-rounds.ts';
+import { formatNextRound } from '../../messages/update-schedule.ts';
 import { hostUpdatesBlocks, hostUpdatesData } from './host-updates.ts';
 
 export interface StatusView {
@@ -44,6 +46,7 @@ export interface StatusView {
   readonly impact: InstanceImpact;
   /** Absent if this process does not read pending updates. */
   readonly hosts?: readonly HostUpdates[];
+  readonly nextRound?: UpdateRound | undefined;
   /** When the probe ended, in ms since the epoch. */
   readonly at: number;
   readonly tookMs: number;
@@ -51,7 +54,12 @@ export interface StatusView {
   readonly actions: readonly Action[];
 }
 
-export function statusData(cluster: string, diagnosis: Triage, hosts: readonly HostUpdates[] = []): StatusData {
+export function statusData(
+  cluster: string,
+  diagnosis: Triage,
+  hosts: readonly HostUpdates[] = [],
+  nextRound?: UpdateRound,
+): StatusData {
   const pkg = getPackaging(diagnosis);
   const { rows } = diagnosis;
   return {
@@ -70,6 +78,7 @@ export function statusData(cluster: string, diagnosis: Triage, hosts: readonly H
     rows: rows === null ? null : { source: rows.source, member: rows.member, at: isoTime(rows.at) },
     members: diagnosis.members.map(memberData),
     hosts: hosts.map(hostUpdatesData),
+    nextUpdateAt: nextRound === undefined ? null : isoTime(nextRound.startsAt),
     checks: checksData(diagnosis.checks),
     remediation: remediationData(diagnosis.remediation, pkg),
     ...(diagnosis.unchecked && { unchecked: diagnosis.unchecked.map(({ source }) => source) }),
@@ -117,9 +126,12 @@ export function statusMessage(view: StatusView): Message {
 }
 
 /** The card of an outage has no room for them. */
-function updatesBlocks({ cluster, diagnosis, hosts = [], run = null, at }: StatusView): readonly Block[] {
+function updatesBlocks({ cluster, diagnosis, hosts = [], run = null, at, nextRound }: StatusView): readonly Block[] {
   if (getDiagnosisTone(diagnosis) === 'danger') return [];
-  return hostUpdatesBlocks(cluster, hosts, { pkg: getPackaging(diagnosis), hasActiveRun: run !== null, now: at });
+  return [
+    ...hostUpdatesBlocks(cluster, hosts, { pkg: getPackaging(diagnosis), hasActiveRun: run !== null, now: at }),
+    ...(nextRound === undefined ? [] : [note(formatNextRound(nextRound, at))]),
+  ];
 }
 
 const MAX_ACCEPTED = 3;

@@ -97,6 +97,15 @@ export function addTeam(target: TeamTarget, { channels, members }: Team): readon
   ];
 }
 
+export interface ScheduleAnswer {
+  readonly when: string;
+  readonly timezone: string;
+}
+
+export function addSchedule(cluster: string, schedule: ScheduleAnswer | null): readonly YamlEdit[] {
+  return schedule === null ? [] : [set(['clusters', cluster, 'updateSchedule'], { ...schedule, security: true })];
+}
+
 function toMemberEntry({ name, route }: RoutedMember, client: SshClient): object {
   // With OpenSSH, a missing port is taken from its configuration.
   const needsPort = route.port !== 22 || client === 'openssh';

@@ -127,7 +127,16 @@ async function makePlan(session: Session, file: ConfigFile, start: Start): Promi
   const requested = { options: answers.access, access, addedGroups: options.addedGroups };
   const policies = await chooseMemberPolicies(members, target, requested);
   const connection = { knownHostsLines, client, adminSshConfig: options.login.sshConfig, jump: jump.value };
-  return ok({ file, target, members, policies, access, team: answers.team, ...connection });
+  return ok({
+    file,
+    target,
+    members,
+    policies,
+    access,
+    team: answers.team,
+    schedule: answers.schedule ?? null,
+    ...connection,
+  });
 }
 
 /** Fails if clusters.yaml cannot be changed as planned. */

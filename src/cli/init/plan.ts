@@ -5,7 +5,16 @@ import type { Result } from '../../domain/common/result.ts';
 import { findLoginUser, type SshClient } from '../../domain/observation/cluster-config.ts';
 import type { Hint } from '../../text/hint.ts';
 import type { InstalledAccess } from '../member-setup/settings.ts';
-import { addCluster, addMembers, addTeam, changeAccess, changeUser, type RoutedMember } from './config-edits.ts';
+import {
+  addCluster,
+  addMembers,
+  addSchedule,
+  addTeam,
+  changeAccess,
+  changeUser,
+  type RoutedMember,
+  type ScheduleAnswer,
+} from './config-edits.ts';
 import { type ConfigFile, editConfig } from './config-file.ts';
 import type { DiscoveredMember } from './discovery.ts';
 import type { MemberPolicy } from './member-policies.ts';
@@ -20,6 +29,7 @@ export interface Plan {
   readonly policies: readonly MemberPolicy[];
   readonly access: InstalledAccess;
   readonly team: Team;
+  readonly schedule: ScheduleAnswer | null;
   readonly knownHostsLines: readonly string[];
   readonly client: SshClient;
   /** The OpenSSH configuration that the administrator named. */
@@ -44,7 +54,11 @@ export function planSshConfig(plan: Plan): NewFile | null {
 
 /** Returns clusters.yaml as it is once the members in `setUp` have been set up. */
 export function planConfig(plan: Plan, setUp: readonly string[]): Result<EditedYaml, Hint> {
-  return editConfig(plan.file, [...listClusterEdits(plan, setUp), ...addTeam(plan.target, plan.team)]);
+  return editConfig(plan.file, [
+    ...listClusterEdits(plan, setUp),
+    ...addTeam(plan.target, plan.team),
+    ...addSchedule(plan.target.name, plan.schedule),
+  ]);
 }
 
 /** A new cluster's paths are relative, so that its files can be copied together. */

@@ -1,5 +1,6 @@
-/** Asks for what neither the options nor the existing configuration say: the login, the channel, the people and the access. */
-import { isIndividual, parseUser } from '../../config/values.ts';
+/** Asks for what neither the options nor the existing configuration say: the login, the channel, the people, the access and the update schedule. */
+import { parseRecurrence } from '../../config/update-schedule.ts';
+import { isIndividual, parseTimeZone, parseUser } from '../../config/values.ts';
 import { err, ok, type Result } from '../../domain/common/result.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
 import { ACCESS_LEVELS } from '../../domain/plan/step-groups.ts';
@@ -7,6 +8,7 @@ import { QUESTIONS } from '../../messages/cli/init-questions.ts';
 import type { Hint } from '../../text/hint.ts';
 import { type AccessOptions, allowGroups } from '../member-setup/settings.ts';
 import type { AdminSsh } from './admin-ssh.ts';
+import type { ScheduleAnswer } from './config-edits.ts';
 import type { Dialog } from './dialog.ts';
 import type { LoginOptions } from './login-options.ts';
 import type { InitOptions } from './options.ts';
@@ -17,6 +19,7 @@ import { type Channel, parseChannel, parseTeamMember, type Team, type TeamMember
 export interface Answers {
   readonly team: Team;
   readonly access: AccessOptions;
+  readonly schedule?: ScheduleAnswer | null;
 }
 
 /** An empty answer leaves a setting as it is, which for a new cluster means no channel, no roles and read-only access. */
@@ -31,13 +34,16 @@ export async function askQuestions(
   const hasChannel = Object.values(configured?.channels ?? {}).some((id) => id !== null);
   const hasRoles = configured !== null && configured.roles.operators.length + configured.roles.approvers.length > 0;
   const { team, access } = given;
-  return {
+  const answers = {
     team: {
       channels: team.channels.length > 0 || hasChannel ? team.channels : await askChannel(dialog),
       members: team.members.length > 0 || hasRoles ? team.members : await askPeople(dialog, target.knownPeople),
     },
     access: access.access === null ? await askAccess(dialog, access, target) : access,
   };
+  const needsSchedule =
+    answers.access.groups?.includes('packages') === true && configured?.updateSchedule === undefined;
+  return { ...answers, schedule: needsSchedule ? await askSchedule(dialog, configured) : null };
 }
 
 /** The configuration has only Lockstep's user. The administrator's is asked for, unless an option or `~/.ssh/config` names one. */
@@ -81,6 +87,17 @@ async function askAccess(dialog: Dialog, given: AccessOptions, { access }: Targe
     return groups === undefined ? err(QUESTIONS.access.invalid(typed)) : ok(groups);
   });
   return chosen === null ? given : { ...given, ...allowGroups(chosen) };
+}
+
+async function askSchedule(dialog: Dialog, configured: ClusterConfig | null): Promise<ScheduleAnswer | null> {
+  dialog.print('', ...QUESTIONS.schedule.intro);
+  const when = await askUntilValid(dialog, QUESTIONS.schedule.prompt, (typed) => {
+    const parsed = parseRecurrence(typed);
+    return parsed.ok ? ok(typed) : parsed;
+  });
+  if (when === null) return null;
+  const usual = configured?.changeWindow?.timezone ?? Intl.DateTimeFormat().resolvedOptions().timeZone;
+  return { when, timezone: (await askUntilValid(dialog, QUESTIONS.schedule.timezone(usual), parseTimeZone)) ?? usual };
 }
 
 /** Returns null for an empty answer. */

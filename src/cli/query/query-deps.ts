@@ -124,6 +124,7 @@ export async function createQueryDeps(
     maintenance: {
       read: async (...args) => (await loadMaintenance()).read(...args),
       readAutomaticReboot: async (...args) => (await loadMaintenance()).readAutomaticReboot(...args),
+      readPackages: async (...args) => (await loadMaintenance()).readPackages(...args),
     },
     reader: {
       instances: async (...args) => (await loadReader()).instances(...args),

@@ -3,6 +3,7 @@
  * readiness, and collects the gauge values on each scrape.
  */
 import { createRegistry, type ScrapeData } from '../../adapters/metrics/registry.ts';
+import { findCoveredUntil } from '../../domain/policy/update-rounds.ts';
 import { startMetricsServer, type EndpointResponse } from '../../adapters/metrics/server.ts';
 import type { SqliteStore } from '../../adapters/sqlite/open-store.ts';
 import type { ChatAdapter } from '../../app/inbound/chat-api.ts';
@@ -116,6 +117,7 @@ function collectGauges({ store, clusters, chats }: MonitoredService, measureOlde
       name: cluster.name,
       members: cluster.members.map(({ name }) => name),
       watchEveryMs: getWatchPeriod(cluster, findWatchSetting(store, cluster.name), scope),
+      updatesCoveredUntil: findCoveredUntil(clusters, cluster, Date.now()),
     })),
     runs: store.countRuns(),
     cards: chats.map(({ platform }) => {

@@ -23,6 +23,7 @@ import { skipIfInterrupted } from '../../app/context/interruption.ts';
 import type { ChatAdapter, ChatStartResult, ChatApi } from '../../app/inbound/chat-api.ts';
 import { cleanUpStagedFiles } from '../../app/staged-snaps/cleanup.ts';
 import { processPendingApprovals } from '../../app/run/pending-approvals.ts';
+import { makeDueRequests } from '../../app/schedule/scheduler.ts';
 import { saveServiceOutlets } from '../../app/watch/alert-outlets.ts';
 import { listAlertNotices } from '../../app/watch/alert-reach.ts';
 import { checkHeartbeat } from '../../app/watch/heartbeat-status.ts';
@@ -298,8 +299,8 @@ interface Schedule {
 }
 
 /**
- * Runs the periodic tasks: expires approval requests even if no command arrives, cleans up staged files and timers,
- * and logs the timeline's head hash once a day.
+ * Runs the periodic tasks: expires approval requests even if no command arrives, requests scheduled work, cleans up
+ * staged files and timers, and logs the timeline's head hash once a day.
  */
 async function runPeriodicTasks(lockstep: Lockstep, schedule: Schedule, onHeartbeat: () => void): Promise<void> {
   const { store, deps } = lockstep;
@@ -310,6 +311,7 @@ async function runPeriodicTasks(lockstep: Lockstep, schedule: Schedule, onHeartb
   const approvals = (): Promise<void> => processPendingApprovals(deps).finally(onHeartbeat);
   await Promise.all([
     repeatEvery(APPROVAL_INTERVAL_MS, approvals, schedule),
+    repeatEvery(APPROVAL_INTERVAL_MS, () => makeDueRequests(lockstep.interruptibleDeps), schedule),
     repeatEvery(CLEANUP_INTERVAL_MS, () => cleanUpStagedFiles(lockstep.interruptibleDeps), schedule),
     repeatEvery(CLEANUP_INTERVAL_MS, () => lockstep.stopRemainingTimers(), schedule),
     repeatEvery(DAY_MS, logTimelineHead, schedule),

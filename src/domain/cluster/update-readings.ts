@@ -52,7 +52,7 @@ export function findDueExtent(
 export function advanceReading(
   before: HostUpdatesReading | undefined,
   { aptStamp = null, bootId, program }: MemberFacts,
-  { apt, outdatedServices }: HostUpdatesAnswer,
+  { apt, outdatedServices, installed = new Map() }: HostUpdatesAnswer,
   at: number,
 ): HostUpdatesReading {
   const known = new Map(Object.entries(before?.securitySince ?? {}));
@@ -61,12 +61,18 @@ export function advanceReading(
     apt?.kind === 'listed' && apt.lists.length > 0
       ? apt.updates.filter(({ isSecurity }) => isSecurity).map(({ name }) => name)
       : [...known.keys()];
+  const wasFrom = new Map(Object.entries(before?.securityFrom ?? {}));
+  const isFrom = new Map([...wasFrom, ...installed]);
+  // If the package has been updated since, the fix that waits now is a later one.
+  const findSince = (name: string): number | undefined =>
+    wasFrom.has(name) && wasFrom.get(name) !== isFrom.get(name) ? undefined : known.get(name);
   // Only root can see which files a service has loaded.
   const outdated = program?.uid === 0 ? outdatedServices : null;
   return {
     triedAt: at,
     apt: apt === null || aptStamp === null ? (before?.apt ?? null) : { stamp: aptStamp, at, answer: apt },
     services: outdated === null ? (before?.services ?? null) : { stamp: aptStamp, bootId: bootId ?? null, outdated },
-    securitySince: Object.fromEntries(waiting.map((name) => [name, known.get(name) ?? at])),
+    securitySince: Object.fromEntries(waiting.map((name) => [name, findSince(name) ?? at])),
+    securityFrom: Object.fromEntries([...isFrom].filter(([name]) => waiting.includes(name))),
   };
 }

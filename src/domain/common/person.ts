@@ -24,10 +24,15 @@ export interface Person {
   readonly isGuest?: true;
   /** The channel in which the user is acting, or the parent of their thread. Absent elsewhere, as on the Home tab. */
   readonly channel?: string;
+  /** Set if Lockstep itself makes a request for this principal, which needs no role. */
+  readonly actsFor?: string;
 }
 
+/** The requester of the rounds of an update schedule. It is no person's account, so any approver may approve them. */
+export const SCHEDULE_PRINCIPAL = 'schedule';
+
 export function toPrincipal(person: Person): string {
-  return `${person.platform}:${person.id}`;
+  return person.actsFor ?? `${person.platform}:${person.id}`;
 }
 
 /** Returns undefined for the wildcard. */
@@ -37,7 +42,7 @@ export function getPlatform(principal: string): Platform | undefined {
 
 /** Formats a user for display and for the audit log. A console user is labeled as such, with the OS user. */
 export function formatPerson(person: Person): string {
-  if (person.platform !== 'console') return person.displayName;
+  if (person.platform !== 'console' || person.actsFor !== undefined) return person.displayName;
   return `console:${person.id} (OS user ${person.osUser ?? 'unknown'})`;
 }
 

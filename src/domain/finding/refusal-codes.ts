@@ -87,5 +87,6 @@ export const REFUSAL_CODES = [
   'site-check-unusable',
   'update-failed',
   'unknown-package',
+  'untested-packages',
 ] as const;
 export type RefusalCode = (typeof REFUSAL_CODES)[number];

@@ -4,6 +4,7 @@
 import type { ClusterName, MemberName } from '../common/ids.ts';
 import type { CHATS } from '../common/person.ts';
 import { OPERATIONS } from '../common/operation-names.ts';
+import type { Recurrence, Weekday } from '../time/calendar.ts';
 
 export interface Member {
   /** The name as shown by `lxc cluster list`. */
@@ -96,7 +97,10 @@ type ApprovalSubject = (typeof APPROVAL_SUBJECTS)[number];
 
 export type ApprovalRule = Partial<Pick<ApprovalPolicy, 'required' | 'allowRequester'>>;
 
-export type Weekday = 'mon' | 'tue' | 'wed' | 'thu' | 'fri' | 'sat' | 'sun';
+export interface UpdateSchedule extends Recurrence {
+  /** The options of `update-hosts`, by their names in the command. */
+  readonly options: { readonly [name: string]: string | true };
+}
 
 export interface ChangeWindow {
   readonly days: readonly Weekday[];
@@ -146,6 +150,7 @@ export interface ClusterConfig {
   readonly changeWindow: ChangeWindow | null;
   /** The cluster that must run a release, without an outage, before a scheduled upgrade to it starts here. */
   readonly upgradeAfter?: ClusterName;
+  readonly updateSchedule?: UpdateSchedule;
   readonly backups: BackupPolicy;
   /** Absent if the defaults apply. */
   readonly reboot?: RebootSettings;

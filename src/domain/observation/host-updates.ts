@@ -50,6 +50,8 @@ export interface HostUpdatesAnswer {
   readonly apt: AptAnswer | null;
   /** Null if they could not be read. Untrusted member output. */
   readonly outdatedServices: readonly string[] | null;
+  /** The installed version of each package that apt would update. */
+  readonly installed?: InstalledPackages;
 }
 
 export interface HostUpdatesReading {
@@ -65,6 +67,8 @@ export interface HostUpdatesReading {
   } | null;
   /** When each security update was first listed, by package name. */
   readonly securitySince: Readonly<Record<string, number>>;
+  /** The version that each of them was last known to replace. */
+  readonly securityFrom?: Readonly<Record<string, string>>;
 }
 
 /** By member name. */

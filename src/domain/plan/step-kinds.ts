@@ -141,8 +141,14 @@ export type StepParams =
   | { readonly kind: 'restore'; readonly run: RunId; readonly waitS: number; readonly isInService?: true }
   /** Check that the staged host updates are those with this `hashPackageList`. A plan of 0.8.0 has no `run`. */
   | { readonly kind: 'verify-updates'; readonly run?: RunId; readonly sha256: string }
-  /** Install them while the instances keep running, and wait up to `waitS` for apt. */
-  | { readonly kind: 'install-updates'; readonly run: RunId; readonly sha256: string; readonly waitS: number }
+  /** Install them while the instances keep running, and wait up to `waitS` for apt. `files` is the run that staged them, if another. */
+  | {
+      readonly kind: 'install-updates';
+      readonly run: RunId;
+      readonly files?: RunId;
+      readonly sha256: string;
+      readonly waitS: number;
+    }
   /** Restart the outdated services that no instance notices. With `unlessReboot`, not on a host that needs a reboot. */
   | { readonly kind: 'restart-services'; readonly run: RunId; readonly unlessReboot?: true }
   /** Check that the host accepts a new SSH connection. */

@@ -2,7 +2,8 @@
  * Evaluates maintenance windows (`days`, `from`, `to` and the time zone) for a timestamp that the caller provides.
  * `days` are the days on which the window opens, so `fri 22:00–02:00` is still open on Saturday at 01:00.
  */
-import type { ChangeWindow, Weekday } from '../observation/cluster-config.ts';
+import type { ChangeWindow } from '../observation/cluster-config.ts';
+import type { Weekday } from '../time/calendar.ts';
 import { getUtcOffset } from '../time/time-zone.ts';
 import { DAY_MS, MINUTE_MS } from '../time/units.ts';
 

@@ -2,7 +2,14 @@
  * Decides whether two accounts belong to one person or to two. Two accounts on one platform are two people. Across
  * platforms, only `people` in the configuration can tell.
  */
-import { getPlatform, type Person, type Platform, PLATFORMS, toPrincipal } from '../common/person.ts';
+import {
+  getPlatform,
+  type Person,
+  type Platform,
+  PLATFORMS,
+  SCHEDULE_PRINCIPAL,
+  toPrincipal,
+} from '../common/person.ts';
 import type { ClusterConfig } from '../observation/cluster-config.ts';
 import type { MissingLink } from '../timeline/access-params.ts';
 
@@ -29,7 +36,7 @@ export function isSamePerson(cluster: ClusterConfig, principal: string | null, p
  * platform says nothing about it: the person may still have an account there.
  */
 export function lacksLink(cluster: ClusterConfig, first: string, second: string): boolean {
-  if (first === second) return false;
+  if (first === second || first === SCHEDULE_PRINCIPAL) return false;
   if ([first, second].every((account) => findLinkedAccounts(cluster, account) !== undefined)) return false;
   const platforms = listKnownPlatforms(cluster, first);
   return !listKnownPlatforms(cluster, second).some((platform) => platforms.includes(platform));

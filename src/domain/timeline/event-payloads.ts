@@ -87,6 +87,16 @@ interface LifecycleEvents {
   expired: { readonly run: RunId };
   /** Planning was refused, and no run was created. If `strategy` is absent, the request was for a recovery. */
   'plan-refused': { readonly reasons: readonly RefusalCode[]; readonly strategy?: RunType };
+  /**
+   * Lockstep's own request for the time `at` has no run: a round of the update schedule, or the rest of a run. `refusal` is
+   * null if the time passed before it was made.
+   */
+  unplanned: {
+    readonly cluster: ClusterName;
+    readonly at: number;
+    readonly restOf?: RunId;
+    readonly refusal: string | null;
+  };
   drafted: { readonly run: RunId; readonly strategy: RunType; readonly digest: string };
   /**
    * `needs` is the number of required approvals, or `glass` for one break-glass approval. `why` is the requester's
@@ -387,6 +397,8 @@ interface RemediationEvents {
   look: { readonly cluster: ClusterName };
   /** The cluster that goes first needs this run. */
   'go-first': { readonly cluster: ClusterName; readonly request: ProcedureRequest };
+  /** `after` is the advice of the refusal, which comes first. */
+  'plan-again': { readonly command: string; readonly after?: string };
   recover: { readonly cluster: ClusterName };
   /** A next step that an older Lockstep version stored as text. */
   'way-text': { readonly text: string };
@@ -428,6 +440,8 @@ export type RolloutObstacle =
   | { readonly of: 'incident'; readonly incident: IncidentId }
   | { readonly of: 'incident-since'; readonly incident: IncidentId; readonly severity: IncidentEventSeverity }
   | { readonly of: 'upgrade-failed' | 'run-failed' | 'run-waiting' | 'run-open' | 'run-paused'; readonly run: RunId }
+  | { readonly of: 'run-incomplete'; readonly run: RunId }
+  | { readonly of: 'older-packages'; readonly names: readonly string[] }
   | { readonly of: 'problem'; readonly title: string }
   | { readonly of: 'other-release'; readonly runs: readonly string[] };
 

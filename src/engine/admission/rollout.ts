@@ -1,11 +1,14 @@
 /** Collects the evidence on which a rollout is decided, and holds a scheduled run back without it. */
 import type { ClusterName } from '../../domain/common/ids.ts';
+import { isHostMaintenance } from '../../domain/common/operation-names.ts';
+import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
+import type { ClusterObservation } from '../../domain/observation/observation.ts';
 import type { RunEvent } from '../../domain/timeline/event-payloads.ts';
 import { getPackaging } from '../../domain/observation/packaging.ts';
 import type { Plan } from '../../domain/plan/plan.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { formatFindingTitle } from '../../advice/finding-advice.ts';
-import { getMaintenanceRound, type IdleRequest } from '../../planner/maintenance-round.ts';
+import { getMaintenanceRound } from '../../planner/maintenance-round.ts';
 import {
   type ClusterHistory,
   findRolloutObstacle,
@@ -14,6 +17,7 @@ import {
   type RolloutChange,
   type RolloutEvidence,
 } from '../../planner/rollout.ts';
+import { type HostVersions, listPlannedPackages } from '../../planner/untested-packages.ts';
 import { applyAcceptances } from '../../advice/triage.ts';
 import type { Store } from '../../ports/store.ts';
 import type { RunnerDeps } from '../deps.ts';
@@ -33,31 +37,54 @@ export function loadClusterHistory(store: Store, cluster: ClusterName): ClusterH
   };
 }
 
-export function loadRolloutEvidence(
-  { store, releases }: Pick<RunnerDeps, 'store' | 'releases'>,
+type EvidenceDeps = Pick<RunnerDeps, 'store' | 'releases' | 'maintenance'>;
+
+export async function loadRolloutEvidence(
+  deps: EvidenceDeps,
+  cluster: ClusterConfig,
   { observation, diagnosis }: RunSnapshot,
-): RolloutEvidence {
+  change: RolloutChange,
+): Promise<RolloutEvidence> {
+  const { store, releases } = deps;
+  const hosts = change.kind === 'packages' ? await readHostVersions(deps, cluster, observation) : [];
   return {
-    ...loadClusterHistory(store, observation.cluster),
+    ...loadClusterHistory(store, cluster.name),
     diagnosis: applyAcceptances(observation, diagnosis, releases),
-    idleRequests: loadIdleRequests(store, observation.cluster),
+    idleAt: loadIdleTimes(store, cluster.name),
+    hosts,
     problems: observation.known?.problems ?? [],
     formatTitle: (finding) => formatFindingTitle(finding, getPackaging(diagnosis)),
   };
 }
 
-function loadIdleRequests(store: Store, cluster: ClusterName): readonly IdleRequest[] {
+async function readHostVersions(
+  { maintenance }: EvidenceDeps,
+  cluster: ClusterConfig,
+  { members }: ClusterObservation,
+): Promise<readonly HostVersions[]> {
+  const hosts = members.map(async ({ member, facts }): Promise<readonly HostVersions[]> => {
+    const packages = facts === null ? undefined : await maintenance?.readPackages(cluster, member);
+    if (packages?.ok !== true) return [];
+    const { running = '', installed = [] } = facts?.kernels ?? {};
+    const kernels = installed.length === 0 ? null : { running, installed: installed.map(({ version }) => version) };
+    return [{ member, packages: packages.value, kernels }];
+  });
+  return (await Promise.all(hosts)).flat();
+}
+
+function loadIdleTimes(store: Store, cluster: ClusterName): readonly number[] {
   const refusals = store.listTimeline({ cluster, kind: 'plan-refused', limit: MAX_REFUSALS });
   return refusals.flatMap(({ says: [event] = [], happenedAt }) => {
-    if (event?.code !== 'plan-refused' || event.strategy === undefined) return [];
-    return event.reasons.includes('nothing-to-do') ? [{ type: event.strategy, at: happenedAt }] : [];
+    if (event?.code !== 'plan-refused' || !isHostMaintenance(event.strategy)) return [];
+    return event.reasons.includes('nothing-to-do') ? [happenedAt] : [];
   });
 }
 
 export function loadRolloutChange(store: Store, plan: Plan, requestedAt: number): RolloutChange {
   if (plan.upgrade !== undefined) return { kind: 'upgrade', upgrade: plan.upgrade };
+  if (plan.strategy === 'update-hosts') return { kind: 'packages', packages: listPlannedPackages(plan) };
   const ownRuns = store.listRuns({ cluster: plan.cluster, states: ['succeeded'], limit: MAX_RUNS });
-  return { kind: 'maintenance', round: getMaintenanceRound(plan, ownRuns, requestedAt) };
+  return { kind: 'reboot', round: getMaintenanceRound(plan, ownRuns, requestedAt) };
 }
 
 /** Returns the cluster that this run must follow, if there is one. */
@@ -80,8 +107,9 @@ export async function checkRollout(context: RunContext, run: Run): Promise<Rollo
   const held = { code: 'rollout-held', after, strategy: run.strategy } as const;
   const cluster = deps.findCluster(after);
   if (cluster === undefined) return { event: { ...held, obstacle: { of: 'unconfigured' } }, isExpected: false };
-  const evidence = loadRolloutEvidence(deps, await reprobeCluster({ ...context, cluster }));
   const rollout = { ...run.plan, change: loadRolloutChange(deps.store, run.plan, run.createdAt) };
+  const snapshot = await reprobeCluster({ ...context, cluster });
+  const evidence = await loadRolloutEvidence(deps, cluster, snapshot, rollout.change);
   const obstacle = findRolloutObstacle(rollout, evidence);
   if (obstacle === null) return null;
   return { event: { ...held, obstacle }, isExpected: isExpected(obstacle, rollout, evidence) };

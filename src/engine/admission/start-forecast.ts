@@ -118,7 +118,7 @@ async function reportBlocked(
   const explanation: readonly RunEvent[] = [
     { code: 'start-blocked', at: run.plan.startsAt ?? 0, isLasting: forecast.isLasting, notifies },
     why,
-    getStepAfterObstacle(why, run.cluster),
+    getStepAfterObstacle(why, run.plan),
   ];
   if (!isNews && JSON.stringify(run.explanation?.[1]) === JSON.stringify(why)) return;
   const entries = isNews ? [journal.entry('note', explanation)] : [];

@@ -16,6 +16,7 @@ import { formatMeasuredDowntime } from '../../messages/runs/downtime.ts';
 import { formatMitigationReason } from '../../messages/runs/verification.ts';
 import type { RunId } from '../../domain/common/ids.ts';
 import { transitionRun } from '../../domain/run/run-machine.ts';
+import { META_KEYS } from '../../ports/meta-keys.ts';
 import type { Writing } from '../../ports/store.ts';
 import { loadRunStart } from '../admission/start-record.ts';
 import { loadInstanceRecord } from '../execution/stored-instance-record.ts';
@@ -91,6 +92,7 @@ export async function completeVerifiedRun(context: RunContext, { run, snapshot }
   } as const;
   const transition = await journal.transition(ending, (tx) => {
     if (run.plan.undoes !== undefined) markRolledBack({ ...context, tx }, run.plan.undoes.run);
+    if (listHostsLeft(run).length > 0) tx.setMeta(META_KEYS.runWithHostsLeft(run.cluster), id);
     if (run.incident === null || verdict === null || verdict.state === 'open') return;
     // Mark the incident as mitigated only. An operator or monitoring decides when it is resolved.
     const change = { kind: 'mitigate', why: formatMitigationReason(id, state) } as const;

@@ -152,7 +152,7 @@ export async function endAsStale(
     ...why,
     ...(hasStarted && !isCopy ? await releaseMembers(context, run) : []),
     { code: hasStarted || isCopy ? 'no-change-recorded' : 'nothing-changed' },
-    offersNoPlan ? getStepAfterObstacle(held, run.cluster) : buildReplanAdvice(run),
+    offersNoPlan ? getStepAfterObstacle(held, run.plan) : buildReplanAdvice(run),
   ];
   const entries = [journal.entry('run-stale', [{ code: 'stands', run: run.id, as: 'stale' }, ...explanation])];
   return (await journal.transition({ from: [run.state], to: 'stale', explanation, entries })).run;

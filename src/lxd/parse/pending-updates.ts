@@ -1,11 +1,14 @@
 /** Parses the output of the member command `pending-updates`. */
-import type { AptAnswer, HostUpdatesAnswer, SecurityLists } from '../../domain/observation/host-updates.ts';
+import type { HostUpdatesAnswer, SecurityLists } from '../../domain/observation/host-updates.ts';
 import { clipText, splitLines } from './bytes.ts';
 import { getPartText, type ProbeParts } from './part.ts';
 import { listPendingPackages, parseUpdateRecords } from './update-records.ts';
 
 export function parseHostUpdates(parts: ProbeParts): HostUpdatesAnswer {
-  return { apt: parts.has('apt') ? parseAptAnswer(parts) : null, outdatedServices: parseOutdatedServices(parts) };
+  return {
+    ...(parts.has('apt') ? parseAptAnswer(parts) : { apt: null }),
+    outdatedServices: parseOutdatedServices(parts),
+  };
 }
 
 export function parseOutdatedServices(parts: ProbeParts): readonly string[] | null {
@@ -13,11 +16,15 @@ export function parseOutdatedServices(parts: ProbeParts): readonly string[] | nu
   return text.ok ? splitLines(text.value).map(clipText) : null;
 }
 
-function parseAptAnswer(parts: ProbeParts): AptAnswer {
+function parseAptAnswer(parts: ProbeParts): Pick<HostUpdatesAnswer, 'apt' | 'installed'> {
   const text = getPartText(parts, 'apt');
-  if (!text.ok) return { kind: 'failed', text: /^E: .*/m.exec(text.error.text)?.[0] ?? text.error.text };
+  if (!text.ok) return { apt: { kind: 'failed', text: /^E: .*/m.exec(text.error.text)?.[0] ?? text.error.text } };
   const lines = splitLines(text.value);
-  return { kind: 'listed', updates: listPendingPackages(parseUpdateRecords(lines)), lists: lines.flatMap(parseLists) };
+  const records = parseUpdateRecords(lines);
+  return {
+    apt: { kind: 'listed', updates: listPendingPackages(records), lists: lines.flatMap(parseLists) },
+    installed: new Map(records.flatMap(({ name, allowed }) => (allowed?.from == null ? [] : [[name, allowed.from]]))),
+  };
 }
 
 function parseLists(line: string): readonly SecurityLists[] {

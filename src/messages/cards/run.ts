@@ -108,8 +108,9 @@ function formatProgress(run: Run, form: 'with-title' | 'number-only'): string {
  * Lists the members of a stage, such as `m1, m2`. Adds their states, as in `m1 failed; m2, m3 done`, unless all are
  * done or all are pending.
  */
-export function formatStageMembers(steps: readonly StepRecord[]): string {
-  if (steps.some(isSkipped)) return 'skipped';
+export function formatStageMembers(records: readonly StepRecord[]): string {
+  const steps = records.filter((step) => !isSkipped(step));
+  if (steps.length === 0 && records.length > 0) return 'skipped';
   const members = [...new Set(steps.map(({ member }) => member))];
   const stateOf = (member: MemberName): StepState => getWorstStepState(steps.filter((step) => step.member === member));
   const groups = STEP_STATES_WORST_FIRST.map((state) => ({

@@ -38,6 +38,14 @@ export const QUESTIONS = {
       next: 'Enter watch, repair or maintain.',
     }),
   },
+  schedule: {
+    intro: [
+      "When should the hosts get their security updates? Lockstep asks for each round's approval some days ahead.",
+      '  Enter a day and a time, such as "every Tuesday 02:00" or "second Tuesday 02:00".',
+    ],
+    prompt: 'Update schedule (Enter for none):',
+    timezone: (usual: string) => `Time zone (Enter for ${usual}):`,
+  },
 } as const;
 
 export const TEAM_ERRORS = {

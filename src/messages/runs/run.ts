@@ -1,5 +1,6 @@
 /** Formats run events. Each event becomes a sentence or two, and a list of events reads as one paragraph. */
 import { formatRolloutHeld } from '../rollout.ts';
+import { formatUnplanned } from '../update-schedule.ts';
 import {
   type RichText,
   lxdCommand,
@@ -25,7 +26,7 @@ import { formatStrategyName } from '../cards/values.ts';
 import { clockTime, formatDuration } from '../../text/time.ts';
 import { formatUnfinishedRecovery } from '../../procedures/recover-quorum/messages.ts';
 import { formatPlanChange, formatPlanMismatch } from '../plan-changes.ts';
-import { capitalize, listTruncated, plural, quoteOutput, joinSentences } from '../../text/grammar.ts';
+import { capitalize, listTruncated, plural, quoteOutput, joinSentences, toSentence } from '../../text/grammar.ts';
 import { formatUnknownCode } from '../../text/unknown-code.ts';
 import {
   formatAutoStarted,
@@ -281,6 +282,8 @@ const NEXT_STEP_MESSAGES: { readonly [C in RemediationCode]: (payload: RunEvent<
   explain: ({ cluster }) => lxdCommand(`explain ${cluster}`),
   look: ({ cluster }) => lxdCommand(`status ${cluster}`),
   'go-first': ({ cluster, request }) => lxdCommand(formatRequestCommand(cluster, request)),
+  'plan-again': ({ command, after }) =>
+    after === undefined ? lxdCommand(command) : richText`${toSentence(after)} To plan it again: ${lxdCommand(command)}`,
   recover: ({ cluster }) => lxdCommand(`recover ${cluster}`),
   'way-text': ({ text }) => text,
 };
@@ -310,6 +313,7 @@ const EVENT_MESSAGES: EventFormatters<SentenceCode> = {
   rejected: ({ run, why }) => `Rejected run ${run}${formatReasonSuffix(why)}.`,
   expired: ({ run }) => `Run ${run} expired without approval. Nothing was changed.`,
   'plan-refused': ({ reasons, strategy }) => `${formatRequestSubject(strategy)} was refused: ${reasons.join(', ')}.`,
+  unplanned: formatUnplanned,
   drafted: ({ run, strategy, digest }) => `Planned run ${run}: ${formatStrategyName(strategy)}, plan digest ${digest}.`,
   'approval-asked': ({ run, needs, why }) =>
     `Requested ${formatRequiredApprovals(needs)} for run ${run}${why === null ? '' : `. Reason${formatReasonSuffix(why)}`}.`,
@@ -486,7 +490,7 @@ const EVENT_MESSAGES: EventFormatters<SentenceCode> = {
   'rebooted-for': formatRebootedFor,
   'reboot-left': formatRebootLeft,
   'window-closed': ({ members }) =>
-    `The maintenance window closed before the run had finished ${listTruncated(members)}. Lockstep requests the rest for the next window.`,
+    `The maintenance window closed before the run had finished ${listTruncated(members)}. The Lockstep service requests the rest for the next window.`,
   'not-in-step': ({ title, isHealthy }) => `${isHealthy ? '' : 'The cluster is not healthy yet. '}${title}.`,
   vouched: ({ by, steps }) =>
     `Marked as done by ${by}, not verified by Lockstep: ${steps.map(({ id, member }) => `${id} on ${member}`).join(', ')}.`,

@@ -90,6 +90,7 @@ const RUN_LINES: { readonly [C in RunEvent['code']]?: LineFormatter<C> } = {
   'plan-refused': ({ strategy = 'recover' }, { who }) => `Lockstep refused ${who}'s request for "${strategy}"`,
   'approval-asked': ({ why }, { who, what, run }) =>
     `${who} ${run === undefined ? `requested ${what}` : `asked to ${formatRunAction(run, 'base')}`}${quote(why)}`,
+  unplanned: (event) => formatDetails([event], undefined),
   approved: formatApproval,
   reapproved: formatApproval,
   rejected: ({ why }, { who, plan }) => `${who} rejected ${plan}${quote(why)}`,

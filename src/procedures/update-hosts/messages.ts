@@ -147,7 +147,9 @@ function formatResult({ updates }: UpdateDetails, run: Run): string {
     hasSecuritySource,
   }));
   const gaps = listGaps(hosts);
-  const uncounted = memberNames(hosts.filter(({ pending }) => pending === null)).toSorted();
+  const uncounted = memberNames(
+    hosts.filter(({ member, pending }) => pending === null && !listHostsLeft(run).includes(member)),
+  ).toSorted();
   const lines = [
     ...listOutcomes(hosts),
     ...listNamed(

@@ -1,4 +1,5 @@
 /** The stages of `update-hosts`. A host whose reboot is excluded has none for it. */
+import type { RunId } from '../../domain/common/ids.ts';
 import { hashPackageList } from '../../domain/plan/operations/host-updates.ts';
 import type { OperationRequest } from '../../domain/plan/operations/requests.ts';
 import { withComparison } from '../shared/comparison-stages.ts';
@@ -15,7 +16,7 @@ type UpdateRequest = OperationRequest<'update-hosts'>;
 const INSTALL_TIMEOUT_S = 7200;
 
 export function buildStages(context: PlannerContext, request: UpdateRequest): readonly StageDraft[] {
-  const run = getPlanRunId(context);
+  const getStagingRun = (host: ReachedMember): RunId => findUpdates(context, host)?.stagedBy ?? getPlanRunId(context);
   const hosts = selectHosts(context, request);
   const rebootable = hosts.filter((host) => forecastReboot(context, request, host) !== 'excluded');
   const buildTurn = (host: ReachedMember): readonly StageDraft[] => {
@@ -26,12 +27,12 @@ export function buildStages(context: PlannerContext, request: UpdateRequest): re
   };
   const turns: readonly StageDraft[] = [
     ...hosts.flatMap(buildTurn),
-    { members: hosts, paramsFor: () => ({ kind: 'tidy-updates', run }) },
+    { members: hosts, paramsFor: (host) => ({ kind: 'tidy-updates', run: getStagingRun(host) }) },
   ];
   return [
     {
       members: hosts.filter((host) => hasPackages(context, host)),
-      paramsFor: (host) => ({ kind: 'verify-updates', run, sha256: hashUpdates(context, host) }),
+      paramsFor: (host) => ({ kind: 'verify-updates', run: getStagingRun(host), sha256: hashUpdates(context, host) }),
     },
     ...(rebootable.length === 0 ? turns : withRebootProtection(context, turns)),
   ];
@@ -55,7 +56,8 @@ function buildChanges(context: PlannerContext, request: UpdateRequest, host: Rea
     return isOutdated ? restarts.map((stage, index) => (index === 0 ? { ...stage, gate } : stage)) : [];
   }
   const [run, sha256] = [getPlanRunId(context), hashUpdates(context, host)];
-  const params = { kind: 'install-updates', run, sha256, waitS: INSTALL_TIMEOUT_S } as const;
+  const files = findUpdates(context, host)?.stagedBy;
+  const params = { kind: 'install-updates', run, ...(files && { files }), sha256, waitS: INSTALL_TIMEOUT_S } as const;
   return [{ members: [host], paramsFor: () => params, gate }, ...restarts];
 }
 

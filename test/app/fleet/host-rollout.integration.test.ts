@@ -7,6 +7,7 @@ import { REBOOT_REQUIRED_FILE } from '../../../src/simulator/model/reboot.ts';
 import { UPDATES } from '../../../src/simulator/update-scenarios.ts';
 import { setInstanceState } from '../../simulator/model-services.ts';
 import { injectFault, repairHost } from '../../tools/explorer/hosts.ts';
+import { installByHand } from './host-updates.ts';
 import { listCalls, saying, startTeam } from './team.ts';
 
 const TO_REQUESTER = { mentions: ['slack:U1'] };
@@ -195,20 +196,27 @@ test('a reboot that waits for an upgrade has its own forecast', async () => {
   ]);
 });
 
-/** Offers m1 a new kernel, and schedules the host updates as the manual does. */
-async function scheduleUpdates(team, offered: readonly string[]): Promise<void> {
-  for (const cluster of offered) offerPackages(team.sites[cluster].member('m1'), UPDATES.kernel);
-  const staging = 'update-hosts staging --security --at "in 3m"';
-  await (offered.includes('staging') ? request(team, staging) : team.type('Ada', staging));
+function publish(team, offers, clusters = ['staging', 'prod']): void {
+  for (const cluster of clusters)
+    for (const host of team.sites[cluster].world.state.members) offerPackages(host, offers);
+}
+
+/** Schedules the host updates as the manual does. */
+async function scheduleUpdates(team): Promise<void> {
+  publish(team, UPDATES.kernel);
+  await request(team, 'update-hosts staging --security --at "in 3m"');
   await request(team, 'update-hosts prod --security --at "in 20m"');
 }
 
-test.for([
-  ['has succeeded', ['staging', 'prod']],
-  ['had nothing to install', ['prod']],
-])("prod's hosts are updated if staging's update %s", async ([, offered]) => {
+async function update(team, line: string): Promise<string> {
+  await request(team, line);
+  await team.watch(12);
+  return team.store.listRuns({ limit: 1 })[0].state;
+}
+
+test("prod's hosts are updated if staging's update has succeeded", async () => {
   const team = await start();
-  await scheduleUpdates(team, offered);
+  await scheduleUpdates(team);
   expect(listCalls(await team.watch(30))).toEqual([]);
   expect(await findLastRun(team, 'prod')).toMatchObject({ state: 'succeeded' });
 });
@@ -216,18 +224,53 @@ test.for([
 test("prod's hosts are not updated if the installation has failed on staging", async () => {
   const team = await start();
   team.sites.staging.member('m1').faults.nextApt = 'no-initrd';
-  await scheduleUpdates(team, ['staging', 'prod']);
+  await scheduleUpdates(team);
   await team.watch(22);
   expect(await findLastRun(team, 'staging')).toMatchObject({ state: 'paused' });
   const { state, startedAt, explanation } = await findLastRun(team, 'prod');
   expect([state, startedAt, explanation[0].code]).toEqual(['stale', null, 'rollout-held']);
 });
 
-test('a reboot of staging does not release a host update of prod', async () => {
+test.for(['', '--at "in 3m"', '--dry-run'])(
+  "a kernel that came out after staging's update is refused for prod: %s",
+  async (option) => {
+    const team = await start();
+    publish(team, UPDATES.withoutReboot);
+    expect(await update(team, 'update-hosts staging --security')).toBe('succeeded');
+    publish(team, UPDATES.kernel);
+    const refusal = (await team.type('Ada', `update-hosts prod --security ${option}`)).at(-1);
+    expect(refusal.text).toContain('only after staging, which does not have these versions of the kernel');
+    expect(refusal.actions.map(({ command }) => command)).toEqual([
+      'update-hosts staging --security',
+      `update-hosts prod --security --except linux ${option}`.trim(),
+    ]);
+    expect(await findLastRun(team, 'prod')).toBeUndefined();
+  },
+);
+
+test('a kernel counts only once staging runs it, and then also months later', async () => {
   const team = await start();
-  await reboot(team, 'staging');
-  offerPackages(team.sites.prod.member('m1'), UPDATES.kernel);
-  await request(team, 'update-hosts prod --at "in 3m"');
-  await team.watch(4);
-  expect((await findLastRun(team, 'prod')).explanation[0].obstacle).toMatchObject({ of: 'no-run' });
+  publish(team, UPDATES.kernel);
+  for (const name of team.sites.staging.names) installByHand(team.sites.staging, name, UPDATES.kernel);
+  await team.watch(2);
+  expect((await team.type('Ada', 'update-hosts prod')).at(-1).text).toContain('versions of the kernel');
+  await reboot(team, 'staging', '--needed');
+  team.skip(60 * DAY_MS);
+  expect(await update(team, 'update-hosts prod --at "in 3m"')).toBe('succeeded');
+});
+
+test("prod is held back if staging's scheduled update is canceled", async () => {
+  const team = await start();
+  await scheduleUpdates(team);
+  await team.type('Ada', `abort ${(await findLastRun(team, 'staging')).id}`);
+  await team.watch(22);
+  expect((await findLastRun(team, 'prod')).explanation[0].obstacle).toEqual({ of: 'older-packages', names: ['linux'] });
+});
+
+test('an urgent fix of prod is only warned if staging cannot be read', async () => {
+  const team = await start();
+  publish(team, UPDATES.withoutReboot);
+  await team.type('Ada', 'watch off staging');
+  team.setLink('down', ['staging']);
+  expect(await request(team, 'update-hosts prod')).toMatch(/should be updated after staging, and staging could not be/);
 });

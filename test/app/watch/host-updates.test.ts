@@ -43,7 +43,7 @@ function setUp(m1 = {}) {
       if (name !== 'm1') return { apt: listed([], [{ date: clock.now, validUntil: null }]), outdatedServices: [] };
       reads.push(extent);
       await host.answered;
-      return { apt: extent === 'all' ? host.apt : null, outdatedServices: host.services };
+      return { apt: extent === 'all' ? host.apt : null, outdatedServices: host.services, installed: host.installed };
     },
   };
   const probe = async () => {
@@ -319,6 +319,14 @@ describe('monitoring', () => {
     expect((await change(listed([sudo]))).since).toBe(second.at);
     expect((await change(listed([{ ...sudo, obstacle: 'pin' }]))).since).toBe(second.at);
     expect((await change(listed([TZDATA]))).since).toBeNull();
+
+    // A round installs the fix that it has selected, while the next one is already out.
+    host.installed = new Map([['sudo', '1']]);
+    const selected = await change(listed([sudo]));
+    expect((await change({ kind: 'failed', text: 'E: broken' })).since).toBe(selected.at);
+    host.installed = new Map([['sudo', '2']]);
+    const next = await change(listed([sudo]));
+    expect(next.since).toBe(next.at);
   });
 });
 

@@ -28,7 +28,13 @@ function findTarget(yaml: string | null, args: readonly string[]) {
   return { options, file, target: buildTarget(file, options, configured).value };
 }
 
-function plan(yaml: string | null, args: readonly string[], hosts: object = HOSTS, setUp = Object.keys(hosts)) {
+function plan(
+  yaml: string | null,
+  args: readonly string[],
+  hosts: object = HOSTS,
+  setUp = Object.keys(hosts),
+  schedule = null,
+) {
   const { options, file, target } = findTarget(yaml, args);
   const members = Object.entries(hosts).map(([name, hostName]) => ({
     name,
@@ -38,7 +44,17 @@ function plan(yaml: string | null, args: readonly string[], hosts: object = HOST
   if (!parsed.ok) return parsed;
   const team = parsed.value;
   return planConfig(
-    { file, target, members, team, access: target.access, client: 'node-ssh', adminSshConfig: null, jump: null },
+    {
+      file,
+      target,
+      members,
+      team,
+      schedule,
+      access: target.access,
+      client: 'node-ssh',
+      adminSshConfig: null,
+      jump: null,
+    },
     setUp,
   );
 }
@@ -138,6 +154,21 @@ describe('the questions', () => {
       team: { channels: [{ id: 'C01OPS' }], members: [{ name: 'ada', accounts: ['slack:U01ADA'] }] },
       access: { access: 'restricted', groups: ['service', 'database'] },
     });
+  });
+
+  test('include the update schedule with maintain, until the cluster has one', async () => {
+    const args = ['--name', 'prod', '--allow', 'maintain'];
+    const { schedule } = await answer(FIRST, args, ['Tuesday', 'second Tuesday 02:00', 'Berlin', 'Europe/Berlin']);
+    const { text } = plan(FIRST, args, HOSTS, undefined, schedule).value;
+    expect(loadClusters(text)[0].updateSchedule).toEqual({
+      week: 2,
+      day: 'tue',
+      time: '02:00',
+      timezone: 'Europe/Berlin',
+      options: { security: true },
+    });
+    expect((await answer(text, args, [])).prompts).toEqual([]);
+    expect(await answer(FIRST, args, [''])).toMatchObject({ schedule: null, prompts: ['Update'] });
   });
 
   test.each([

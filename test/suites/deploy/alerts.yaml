@@ -180,6 +180,23 @@ tests:
               description: "Run `/lxd status prod` in chat. It has the command that installs it, or says what keeps it back."
               runbook: docs/operation.md#alerts
 
+  - name: with an update schedule, a security update alerts only if a round has left it
+    interval: 1m
+    input_series:
+      - {series: 'lockstep_security_updates_since_timestamp_seconds{instance="a", cluster="prod", member="m1"}', values: -4000000x60}
+      - {series: 'lockstep_security_updates_since_timestamp_seconds{instance="a", cluster="prod", member="m2"}', values: -2000000x60}
+      - {series: 'lockstep_update_schedule_covered_timestamp_seconds{instance="a", cluster="prod"}', values: -3000000x60}
+      - {series: 'lockstep_watch_period_seconds{instance="a", cluster="prod"}', values: 60x60}
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: LockstepSecurityUpdatesWaiting
+        exp_alerts:
+          - exp_labels: {instance: a, cluster: prod, member: m1, severity: warning}
+            exp_annotations:
+              summary: A security update has been pending on m1 of prod for over 7 days
+              description: "Run `/lxd status prod` in chat. It has the command that installs it, or says what keeps it back."
+              runbook: docs/operation.md#alerts
+
   - name: unknown updates alert even if the reason changes, but not for a host without apt or an unmonitored cluster
     interval: 1m
     input_series:

@@ -75,7 +75,8 @@ function renderInitFiles() {
   const target = buildTarget(file, options, null).value;
   const team = { channels: [], members: [] };
   const members = [{ name: 'm1', route }];
-  const plan = { file, target, members, team, access: target.access, client: 'node-ssh', adminSshConfig: null };
+  const connection = { client: 'node-ssh', adminSshConfig: null };
+  const plan = { file, target, members, team, schedule: null, access: target.access, ...connection };
   const files = [
     { path: target.keyPath, text: PRIVATE_KEY },
     { path: target.knownHostsPath, text: '' },

@@ -36,8 +36,22 @@ function withCluster(keys) {
 }
 
 /** Sections of a cluster's configuration. Each has a heading of the same name in `docs/configuration.md`. */
-const SECTIONS = ['members', 'ssh', 'channels', 'roles', 'approvals', 'changeWindow', 'backups', 'watch'];
-const REQUIRED_KEYS = { changeWindow: { from: '01:00', to: '05:00' }, watch: { every: '60s' } };
+const SECTIONS = [
+  'members',
+  'ssh',
+  'channels',
+  'roles',
+  'approvals',
+  'changeWindow',
+  'updateSchedule',
+  'backups',
+  'watch',
+];
+const REQUIRED_KEYS = {
+  changeWindow: { from: '01:00', to: '05:00' },
+  updateSchedule: { when: 'every Tuesday 02:00' },
+  watch: { every: '60s' },
+};
 
 function listProblems(section, key, value) {
   const loaded = load({ yaml: withCluster({ [section]: { ...REQUIRED_KEYS[section], [key]: value } }) });

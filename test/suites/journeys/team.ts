@@ -33,6 +33,8 @@ export interface Journey {
   readonly runs: readonly string[];
   /** Set if Ada has to run a command on a member, which the key of the other access modes cannot. */
   readonly needsShell?: true;
+  /** Returns further keys of the cluster, as a line of clusters.yaml. */
+  configure?(): string;
   play(team: Team): Promise<unknown>;
 }
 
@@ -90,6 +92,12 @@ class Team {
     const commands = (await this.readHelp(name)).flatMap((card) => card.commands);
     const [prefix] = commands.find((command) => getCommandName(command) === name).split(' ');
     return this.#type('ada', `${prefix} ${name} ${words}`);
+  }
+
+  /** Waits until Lockstep has posted such a card by itself. */
+  async awaitCard(person: Person, pattern: RegExp): Promise<void> {
+    const read = () => this.#chat.read(person).map(({ text }) => text);
+    await expect.poll(read, { interval: 1000, timeout: 300_000 }).toContainEqual(expect.stringMatching(pattern));
   }
 
   /** Presses the newest button with this label. */
@@ -213,6 +221,7 @@ export async function runJourney(
     });
     cleanup.push(() => simulator.close());
     configureJourney(simulator.config, simulator.world.state.members.length);
+    appendFileSync(simulator.config, journey.configure?.() ?? '');
     const cards = await playJourney(frontEnd, journey, simulator.config);
     const pkg = getPackaging({ packaging });
     if (!pkg.hasSnapd) expect(listForeignWords(pkg, cards)).toEqual([]);

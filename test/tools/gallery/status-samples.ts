@@ -1,4 +1,5 @@
 /** Card samples for the read-only commands: status, explain, check, doctor and help. */
+import { progressMessage, redactionMessage } from '../../../src/chat/views/answers.ts';
 import { probeFinishedMessage, probingMessage } from '../../../src/chat/views/status.ts';
 import { disconnectedMessage } from '../../../src/chat/views/disconnected.ts';
 import type { ClusterObservation, LogFact } from '../../../src/domain/observation/observation.ts';
@@ -134,6 +135,14 @@ function progressSamples(): readonly CardSample[] {
     toSample(
       { ...base, id: 'asked', title: 'Result posted in another message', views: ['probeFinishedMessage'] },
       probeFinishedMessage('prod'),
+    ),
+    toSample(
+      { ...base, id: 'progress', title: 'Progress of a long command', views: ['progressMessage'] },
+      progressMessage('Checking prod and staging…'),
+    ),
+    toSample(
+      { ...base, id: 'redacted', title: 'A note without its secret', views: ['redactionMessage'] },
+      redactionMessage('The join token is [redacted]'),
     ),
     toSample(
       { ...base, id: 'absent', title: 'The other chat platform is unavailable', views: ['disconnectedMessage'] },

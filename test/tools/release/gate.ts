@@ -129,7 +129,7 @@ const STORIES = {
   'test/app/fleet/host-rollout.integration.test.ts': [
     'has not come back',
     'the installation has failed on staging',
-    'does not release a host update',
+    'is refused for prod: --at',
   ],
   'test/app/fleet/kills.integration.test.ts': ['a second one crashes', 'a run is approved'],
   'test/app/fleet/mutes.integration.test.ts': NONE,
@@ -151,6 +151,7 @@ const STORIES = {
     'before any host changes',
     'repeats no installation',
   ],
+  'test/app/fleet/update-schedule.integration.test.ts': ['until after the start', 'ends the run with healing on'],
   'test/app/fleet/upgrade-gate.integration.test.ts': ['of 3 members, number 1', 'the canary waits'],
   'test/app/fleet/urgent-fix.integration.test.ts': ['a fault of the login'],
   'test/app/place.integration.test.ts': ['slack'],

@@ -55,6 +55,8 @@ export interface HostUpdates {
   readonly removals?: readonly string[];
   /** The names in `--only` and `--except` that match no package on this host. */
   readonly unmatchedNames?: readonly string[];
+  /** The earlier run in whose directory the files are, if its maintenance window ended before this host was finished. */
+  readonly stagedBy?: RunId;
 }
 
 export type StagedUpdates = ReadonlyMap<MemberName, Result<HostUpdates, StagingFailure>>;

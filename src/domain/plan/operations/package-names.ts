@@ -1,5 +1,6 @@
 /** The lists of `--only` and `--except`: names of binary or source packages, joined by commas. */
 import { err, ok, type Result } from '../../common/result.ts';
+import type { ProcedureRequest } from './requests.ts';
 
 /** The member accepts no more. */
 export const MAX_PACKAGE_NAMES = 50;
@@ -19,4 +20,15 @@ export function parsePackageNames(text: string): Result<readonly string[], Packa
   if (invalid !== undefined) return err({ kind: 'invalid', name: invalid });
   if (names.length === 0) return err({ kind: 'empty' });
   return names.length > MAX_PACKAGE_NAMES ? err({ kind: 'too-many' }) : ok(names);
+}
+
+/** Returns the request with these names added to `--except`, or null if that would be too many. */
+export function exceptPackages<Request extends ProcedureRequest>(
+  request: Request,
+  names: readonly string[],
+): Request | null {
+  const { except = '' } = request.options;
+  // `--except` covers every architecture of a package.
+  const all = parsePackageNames([except, ...names.map((name) => name.replace(/:.*/, ''))].join());
+  return all.ok ? { ...request, options: { ...request.options, except: all.value.join() } } : null;
 }

@@ -15,12 +15,13 @@ UPDATES_SCRIPT_TIMEOUT_S=3000
 define_install_updates() {
   describe packages change
   required run is_run_id; run_id=$value
+  optional files is_run_id; staging_run=$value
   required sha256 is_sha256; approved_sha256=$value
 }
 
 # The run's own directory has these files, which outlast the staged ones.
 select_update_records() {
-  use_run_updates_dir
+  use_updates_dir "$UPDATES_PARENT/$UPDATES_NAME-${staging_run:-$run_id}"
   record_dir="$LOCKSTEP_DIR/$run_id"
   # NAME FROM VERSION for each package that an attempt was to install. The first attempt creates `updates-began`.
   attempted_file="$record_dir/updates-attempted"
