@@ -275,13 +275,13 @@ test('a restart of Lockstep during dpkg repeats no installation', async () => {
   expect(card.text).toMatch(/m1, m2 and m3: 1 package installed, rebooted/);
 });
 
-test('a maintenance window that closes pauses the run before the next host', async () => {
+test('a maintenance window that closes ends the run before the next host', async () => {
   const changeWindow = { days: ['mon'], from: '04:00', to: '05:00', timezone: 'UTC' };
   const hosts = await startHosts(UPDATES.withoutReboot, { changeWindow });
   const card = await hosts.request('update-hosts prod');
   hosts.afterStep('install-updates', 'm2', () => (changeWindow.to = '04:01'));
   await hosts.approve();
-  expect(await hosts.readState()).toBe('paused');
-  expect(card.text).toContain('window');
+  expect(await hosts.readState()).toBe('succeeded');
+  expect(card.text).toContain('2 left for the next window');
   expect(hosts.listHosts('apt-started')).toEqual(['m2']);
 });

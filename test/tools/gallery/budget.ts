@@ -18,6 +18,9 @@ const PROGRESS_TABLE_LINES = 4;
 /** The plan of a host update also has the notable packages, what was left out, the expected reboots and the site checks. */
 const HOST_UPDATE_LINES = 7;
 
+/** A plan that evacuates hosts gives its duration, and says that the approval covers instances that start later. */
+const HOST_PLAN_LINES = 2;
+
 const PROBLEM_LINES = 6;
 const NEXT_STEP_LINES = 2;
 
@@ -33,7 +36,8 @@ const LINE_BUDGETS: Readonly<Record<string, number>> = {
 /** Returns null for messages that have no line budget, such as lists, files and explanations. */
 export function getLineBudget({ id, views, rendered }: Pick<CardSample, 'id' | 'views' | 'rendered'>): number | null {
   if (/^(?:updates|procedure-update-hosts)-(?:.*-)?plan$/.test(id ?? ''))
-    return MAX_CARD_LINES.plan + HOST_UPDATE_LINES;
+    return MAX_CARD_LINES.plan + HOST_PLAN_LINES + HOST_UPDATE_LINES;
+  if (/^(?:procedure-)?(?:reboot|evacuate)-plan$/.test(id ?? '')) return MAX_CARD_LINES.plan + HOST_PLAN_LINES;
   if (/^updates-.*paused$/.test(id ?? '')) return MAX_CARD_LINES.plan + PROGRESS_TABLE_LINES;
   // These say in full what a run has changed or what must follow it, which can take as long as its plan.
   if (/^(?:procedure|updates)-.*(?:paused|succeeded)$/.test(id ?? '')) return MAX_CARD_LINES.plan;

@@ -16,7 +16,7 @@ const TONES: readonly (readonly [RegExp, Tone])[] = [
   // The cluster is down in all of these.
   [/^incident-(?:open|acked|answer|asked|mitigated)$/, 'danger'],
   [
-    /^(?:refusal|instances|operations)|^(?:problem|warning|absent|members|warnings|logs-outdated|ok-to-stop-unknown)$/,
+    /^(?:refusal|instances|operations)|^(?:problem|warning|absent|redacted|members|warnings|logs-outdated|ok-to-stop-unknown)$/,
     'warning',
   ],
   [/-(?:accepted|stale|rejected|aborted|broken-off)$/, 'warning'],
