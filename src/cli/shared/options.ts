@@ -8,10 +8,14 @@ import { suggest } from '../../app/parser/suggest.ts';
 import { findErrorCode } from '../../domain/common/errors.ts';
 import type { Problem } from '../../domain/common/problem.ts';
 import { err, ok, type Result } from '../../domain/common/result.ts';
+import { formatOptionMisuse } from '../../messages/answers/parse-errors.ts';
 import { ARGUMENT_ERRORS } from '../../messages/cli/arguments.ts';
 
 /** An option of the type `lines` can be repeated, and each use adds a line. */
 export type OptionTypes = Readonly<Record<string, 'string' | 'lines' | 'boolean'>>;
+
+/** A shell alias may set these, so the last one counts. */
+const OVERRIDABLE_OPTIONS: ReadonlySet<string> = new Set(['config', 'data', 'as']);
 
 type OptionValues<T extends OptionTypes> = {
   readonly [K in keyof T]: T[K] extends 'boolean' ? boolean : string | undefined;
@@ -30,7 +34,7 @@ export function parseOptions<const T extends OptionTypes>(
   const options: NonNullable<ParseArgsConfig['options']> = Object.fromEntries(
     Object.entries(types).map(([name, type]) => [
       name,
-      type === 'lines' ? { type: 'string', multiple: true } : { type },
+      type === 'boolean' ? { type } : { type: 'string', multiple: !OVERRIDABLE_OPTIONS.has(name) },
     ]),
   );
   try {
@@ -39,6 +43,11 @@ export function parseOptions<const T extends OptionTypes>(
     // argument.
     const dashed = parsed.positionals.find((word) => findOption(Object.keys(types), { text: word, quoted: false }));
     if (dashed !== undefined) return err(unknownOptionProblem(dashed, Object.keys(types), usage));
+    const repeated = Object.entries(parsed.values).find(
+      ([name, value]) => types[name] === 'string' && Array.isArray(value) && value.length > 1,
+    );
+    if (repeated !== undefined)
+      return err({ code: 'bad-argument', text: formatOptionMisuse(repeated[0], 'twice'), next: usage });
     const values = Object.fromEntries(
       Object.entries(types).map(([name, type]) => {
         const value = parsed.values[name] ?? (type === 'boolean' ? false : undefined);

@@ -14,6 +14,14 @@ describe('command-line options', () => {
     expect(parseOptionsOnly([], TYPES, USAGE)).toEqual({ ok: true, value: { data: undefined, json: false } });
   });
 
+  test('are refused if one is repeated, unless an alias may have set it', () => {
+    const types = { data: 'string', at: 'string' } as const;
+    expect(parseOptionsOnly(['--data', 'a', '--data', 'b'], types, USAGE)).toMatchObject({ value: { data: 'b' } });
+    expect(parseOptionsOnly(['--at', '02:00', '--at', '03:00'], types, USAGE)).toMatchObject({
+      error: { text: '--at was given more than once.' },
+    });
+  });
+
   test.each([
     [['--dta', 'x'], 'unknown-option', 'Did you mean --data?'],
     [['-data', 'x'], 'unknown-option', 'Unknown option "-data". Did you mean --data?'],
