@@ -64,7 +64,7 @@ export function listBootRepairs(member: string, hazard: BootHazard): readonly [B
     case 'kernel-failed':
       return [buildKernelRemoval(member, hazard.kernel)];
     case 'packages-failed': {
-      const text = `Find the package at fault in /var/log/apt/history.log on ${hazard.failure.member}, and install a working version of it on ${member}`;
+      const text = `Fix the cause on ${hazard.failure.member}. If it is a package, find it in /var/log/apt/history.log there, and install a working version on ${member}`;
       return [{ text, commands: [] }];
     }
     case 'initrd-missing':

@@ -24,7 +24,7 @@ import { formatClockDistance, nameInstances } from '../shared/phrases.ts';
 const BOOT_HAZARD_DETAILS: Readonly<Record<BootHazard['kind'], string>> = {
   'packages-unfinished': 'a package installation is unfinished',
   'kernel-failed': 'another host has failed with the next kernel',
-  'packages-failed': 'another host has failed after its reboot',
+  'packages-failed': 'another host has failed with the same updates',
   'initrd-missing': 'its next kernel has no initrd',
   'zfs-tools-missing': 'the snap has no ZFS tools for its next kernel',
 };

@@ -21,7 +21,11 @@ import type { StrategyInput } from '../../procedures/shared/planner-context.ts';
 import { reprobeForPlan } from '../reprobe.ts';
 import type { RunContext } from '../run-context.ts';
 
-const STORED_CAUSE = z.object({ kind: z.enum(REBOOT_CAUSES), names: z.array(z.string()) });
+const STORED_CAUSE = z.object({
+  kind: z.enum(REBOOT_CAUSES),
+  names: z.array(z.string()),
+  services: z.array(z.string()).exactOptional(),
+});
 
 export async function recordRebootCauses(
   { deps, id }: RunContext,

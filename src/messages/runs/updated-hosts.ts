@@ -99,17 +99,20 @@ export function formatRebootedFor({ hosts }: RunEventFields['rebooted-for']): st
 }
 
 export function formatRebootLeft(left: RunEventFields['reboot-left']): RichText {
-  const groups = groupHosts(left.hosts, (cause) =>
-    cause.kind === 'services'
-      ? `where ${listTruncated(cause.names.map(toSingleLine))} still ${inflect(cause.names.length, 'runs', 'run')} old code`
-      : `for ${formatRebootCause(cause)}`,
-  );
+  const groups = groupHosts(left.hosts, (cause) => {
+    if (cause.kind === 'services') return `where ${formatOldCode(cause.names)}`;
+    return `for ${formatRebootCause(cause)}${cause.services === undefined ? '' : `, and ${formatOldCode(cause.services)}`}`;
+  });
   const due = joinSentences(
     ...groups.map(({ members, text }) => `A reboot is still due on ${listTruncated(members)}, ${text}.`),
   );
   if (left.scheduled === undefined) return richText`${due} To request it: ${lxdCommand(formatRebootCommand(left))}`;
   const { run, startsAt, isApproved } = left.scheduled;
   return `${due} Run ${run} will do that at ${clockTime(startsAt)}${isApproved ? '' : ', if it is approved'}.`;
+}
+
+function formatOldCode(services: readonly string[]): string {
+  return `${listTruncated(services.map(toSingleLine))} still ${inflect(services.length, 'runs', 'run')} old code`;
 }
 
 export function formatRebootCommand({ cluster, hasWindow }: RunEventFields['reboot-left']): string {

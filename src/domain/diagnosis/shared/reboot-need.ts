@@ -10,12 +10,19 @@ export const REBOOT_CAUSES = ['kernel', 'flag', 'services', 'snap'] as const;
 export interface RebootCause {
   readonly kind: (typeof REBOOT_CAUSES)[number];
   readonly names: readonly string[];
+  /** Beside a kernel, the services that run replaced files. */
+  readonly services?: readonly string[];
 }
 
 /** Returns the strongest reason for a reboot. */
 export function findRebootCause(host: MemberObservation, outdatedServices: readonly string[]): RebootCause | undefined {
   const kernel = findPendingKernel(host);
-  if (kernel !== undefined) return { kind: 'kernel', names: [kernel.version] };
+  if (kernel !== undefined)
+    return {
+      kind: 'kernel',
+      names: [kernel.version],
+      ...(outdatedServices.length > 0 && { services: outdatedServices }),
+    };
   if (outdatedServices.length > 0) return { kind: 'services', names: outdatedServices };
   if (host.facts?.isRebootRequired === true) return { kind: 'flag', names: host.facts.rebootRequiredBy ?? [] };
   return listWaitingChanges(host).length > 0 ? { kind: 'snap', names: [] } : undefined;
