@@ -3,7 +3,7 @@ import { argument, defineCommand, option, requiredArgument } from '../src/app/pa
 import { requestHostUpdate } from '../src/app/run/host-maintenance.ts';
 import { EVACUATION_MODE_OPTIONS, OPERATION_OPTIONS } from './operation-options.ts';
 
-const PACKAGE_NAMES = { kind: 'text', placeholder: '<names>' } as const;
+const PACKAGE_NAMES = { kind: 'text', placeholder: '<names>', isRepeatable: true } as const;
 
 export const updateHosts = defineCommand({
   name: 'update-hosts',

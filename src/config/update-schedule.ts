@@ -4,9 +4,11 @@ import { quoteForError } from '../domain/common/quoting.ts';
 import { err, ok, type Result } from '../domain/common/result.ts';
 import type { ChangeWindow, UpdateSchedule } from '../domain/observation/cluster-config.ts';
 import { EVACUATION_MODES } from '../domain/plan/operations/evacuation.ts';
-import { parsePackageNames } from '../domain/plan/operations/package-names.ts';
+import { listCommonNames, parsePackageNames } from '../domain/plan/operations/package-names.ts';
 import { isWithinWindow } from '../domain/policy/change-window.ts';
 import { listOccurrences, type Recurrence } from '../domain/time/calendar.ts';
+import { toTwentyFourHourClock } from '../domain/time/parse-time.ts';
+import { listAll } from '../text/grammar.ts';
 import type { Hint } from '../text/hint.ts';
 import { formatPackageNamesError } from '../text/package-names.ts';
 import { parseChoice, parseTimeOfDay, parseTimeZone, parseWeekday } from './values.ts';
@@ -31,7 +33,7 @@ const WEEKS: ReadonlyMap<string, Recurrence['week']> = new Map<string, Recurrenc
 /** `every second Tuesday` is refused, because it can also mean every other one. */
 export function parseRecurrence(text: string): Result<LocalRecurrence, Hint> {
   const isMonthly = /\bmonth/i.test(text);
-  const words = text
+  const words = toTwentyFourHourClock(text)
     .toLowerCase()
     .replaceAll(/\b(?:(?:of|in) )?(?:the|each|every) month\b|\b(?:monthly|week|the|on|at)\b|,/g, ' ')
     .trim()
@@ -42,7 +44,7 @@ export function parseRecurrence(text: string): Result<LocalRecurrence, Hint> {
   if (isValid && day.ok && time.ok) return ok({ week, day: day.value, time: time.value });
   return err({
     text: `${quoteForError(text)} is not a valid schedule.`,
-    next: 'Use every, first, second, third, fourth or last, then a weekday and a 24-hour time, such as "second Tuesday 02:00". The time zone is set separately.',
+    next: 'Use every, first, second, third, fourth or last, then a weekday and a time, such as "second Tuesday 02:00". The time zone is set separately.',
   });
 }
 
@@ -97,10 +99,15 @@ export function findScheduleProblem(
 ): Hint | null {
   const listSamples = (each: Recurrence): readonly number[] =>
     SAMPLE_PERIODS.flatMap(([after, until]) => listOccurrences(each, after, until));
-  if (window !== undefined && !listSamples(schedule).every((at) => isWithinWindow(window, at))) {
+  const common = listCommonNames(String(schedule.options['only'] ?? ''), String(schedule.options['except'] ?? ''));
+  if (common.length > 0)
+    return { text: `only and except both name ${listAll(common)}.`, next: 'Keep each name in one of them.' };
+  const fits = listSamples(schedule).map((at) => window === undefined || isWithinWindow(window, at));
+  if (fits.includes(false)) {
+    const season = fits.includes(true) ? ' for part of the year, because of daylight saving time' : '';
     return {
-      text: 'The update schedule starts outside the maintenance window, so no round could start.',
-      next: 'Choose a day and a time within changeWindow.',
+      text: `The update schedule starts outside the maintenance window${season}.`,
+      next: 'Choose a day and a time within changeWindow, in its time zone.',
     };
   }
   if (first === undefined) return null;

@@ -10,7 +10,7 @@ export const UPDATES = {
     { name: 'sudo', version: '1.9.15-4', isSecurity: true, changedFile: 'etc/sudoers' },
     { name: 'tzdata', version: '2026b-1', isSecurity: false },
   ],
-  library: [{ name: 'libssl3t64', version: '3.0.13-2', isSecurity: true }],
+  library: [{ name: 'libssl3t64', version: '3.0.13-2', isSecurity: true, source: 'openssl' }],
   openssh: [{ name: 'openssh-server', version: '9.6p1-4', isSecurity: true, source: 'openssh' }],
   kernel: [
     { name: 'linux-image-generic', version: '6.8.0-83', isSecurity: true, needs: 'linux-image-6.8.0-83-generic' },

@@ -17,6 +17,7 @@ test.each([
   ['every week on Tuesday at 2:00', 'every'],
   ['weekly on Tuesdays, 02:00', 'every'],
   ['second tue 02:00', 2],
+  ['Second Tuesday at 2 AM', 2],
   ['the 2nd Tuesday of the month at 02:00', 2],
   ['monthly on the last Tuesday 02:00', 'last'],
   ['First Tuesday of every month, 02:00', 1],
@@ -31,7 +32,7 @@ test.each([
   'every week',
   'monthly every Tuesday 02:00',
   'fifth Tuesday 02:00',
-  'every Tuesday 2pm',
+  'every Tuesday 2',
   'every Tuesday 02:00 CET',
   '0 2 * * 2',
 ])('refuses "%s"', (when) => {
@@ -53,9 +54,10 @@ test.each([
   [
     'a time that leaves the window in summer',
     withKeys(WINDOW, 'updateSchedule: {when: first Tuesday 03:30, timezone: UTC}'),
-    'outside the maintenance window',
+    'outside the maintenance window for part of the year',
   ],
   ['a name that no package has', withKeys('updateSchedule: {when: every Monday 02:00, only: "a;b"}'), 'a;b'],
+  ['a name in both lists', withKeys('updateSchedule: {when: every mon 02:00, only: sudo, except: sudo}'), 'both name'],
   ['more rounds than staging', withStaging('second Tuesday 02:00', 'every Thursday 02:00'), 'only once a month'],
   ["staging's time", withStaging('every Tuesday 02:00', 'second Tuesday 02:00'), 'at the same time'],
 ])('refuses %s', (_, yaml, text) => {

@@ -165,6 +165,12 @@ function parseOption(
     const names = takeNames(following, vocabulary);
     return parse(names.join(',').replaceAll(/,+/g, ','), names.length);
   }
+  if (type.kind === 'text' && type.placeholder === '<names>') {
+    // A list goes on after a comma, as in `openssh, sudo`.
+    const count = following.findIndex(({ text }) => !text.endsWith(',')) + 1 || following.length;
+    const words = following.slice(0, count).map(({ text }) => text);
+    return parse(words.join(''), count);
+  }
   const sentence = isSentenceParam(type) && option.allowsSentence ? takeSentence(command, following) : [];
   return sentence.length > 1
     ? parse(extractFreeText(line, sentence) ?? '', sentence.length)

@@ -1,9 +1,10 @@
 /** Implements `reboot` and `update-hosts`, which share their options. */
 import { requireMemberName } from '../../domain/common/ids.ts';
 import { unprefixedCommand } from '../../domain/common/rich-text.ts';
-import type { EvacuationMode } from '../../domain/plan/operations/evacuation.ts';
+import { EVACUATION_MODES, type EvacuationMode } from '../../domain/plan/operations/evacuation.ts';
 import type { UpdateOptions } from '../../domain/plan/operations/host-updates.ts';
-import { parsePackageNames } from '../../domain/plan/operations/package-names.ts';
+import { listCommonNames, parsePackageNames } from '../../domain/plan/operations/package-names.ts';
+import { listAll } from '../../text/grammar.ts';
 import { formatPackageNamesError } from '../../text/package-names.ts';
 import { requireCluster } from '../context/cluster-lookup.ts';
 import type { CommandContext } from '../context/command-context.ts';
@@ -37,17 +38,24 @@ interface HostUpdateValues extends HostMaintenanceValues {
 }
 
 export function requestHostUpdate(ctx: CommandContext, values: HostUpdateValues): Promise<void> {
+  const refuse = (reason: string): Promise<void> =>
+    replyWithProblem(ctx, {
+      code: 'bad-argument',
+      text: `Nothing was run, because ${reason}.`,
+      next: unprefixedCommand('help update-hosts'),
+    });
   const lists: { only?: string; except?: string } = {};
   for (const option of ['only', 'except'] as const) {
     const typed = values[option];
     if (typed === null) continue;
     const names = parsePackageNames(typed);
-    if (!names.ok) {
-      const text = `Nothing was run, because --${option} ${formatPackageNamesError(names.error)}.`;
-      return replyWithProblem(ctx, { code: 'bad-argument', text, next: unprefixedCommand('help update-hosts') });
-    }
+    if (!names.ok) return refuse(`--${option} ${formatPackageNamesError(names.error)}`);
     lists[option] = names.value.join();
   }
+  const common = listCommonNames(lists.only ?? '', lists.except ?? '');
+  if (common.length > 0) return refuse(`--only and --except both name ${listAll(common)}`);
+  const mode = EVACUATION_MODES.find((name) => values[name]);
+  if (values['no-reboot'] && mode !== undefined) return refuse(`--${mode} has no effect with --no-reboot`);
   return requestHostMaintenance(ctx, 'update-hosts', values, {
     ...(values.security && { security: true }),
     ...lists,

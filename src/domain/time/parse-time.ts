@@ -95,7 +95,7 @@ export function findTimeRange(text: string): TimeRange | null {
   const isOffset = dash.endsWith('-') && OFFSET.test(end + suffix);
   return {
     start,
-    end: end.replace(TWELVE_HOUR_TIME, toTwentyFourHours) + suffix,
+    end: toTwentyFourHourClock(end) + suffix,
     offset: isOffset ? `UTC-${end}` : null,
   };
 }
@@ -175,6 +175,11 @@ function parseWithLocalTime(
 }
 
 const TWELVE_HOUR_TIME = /(?<![\d:.])(1[0-2]|0?[1-9])(:[0-5]\d(?::[0-5]\d)?)?\s*([ap])\.?m\b\.?/i;
+
+/** Rewrites a time such as `2:30 pm` in the text as `14:30`. */
+export function toTwentyFourHourClock(text: string): string {
+  return text.replace(TWELVE_HOUR_TIME, toTwentyFourHours);
+}
 
 function toTwentyFourHours(_: string, hours: string, minutes: string | undefined, half: string): string {
   return `${(Number(hours) % 12) + (half.toLowerCase() === 'p' ? 12 : 0)}${minutes ?? ':00'}`;

@@ -68,7 +68,10 @@ const HOW_INSTALLED =
 
 export const UPDATE_HOSTS_REFUSALS: RefusalMessages<'no-updates' | 'unknown-packages'> = {
   'unknown-packages': ({ members, names }) =>
-    `No binary or source package named ${listAll(names)} is installed on ${listTruncated(members)}.`,
+    joinSentences(
+      `No binary or source package named ${listAll(names)} is installed on ${listTruncated(members)}.`,
+      names.includes('kernel') ? "The kernel's name is linux." : null,
+    ),
   'no-updates': ({ updates: all, options }, pkg) => {
     const updates = all.map((host) => ({
       ...host,

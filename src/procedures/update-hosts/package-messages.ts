@@ -16,7 +16,11 @@ export function formatCounts(updates: readonly HostUpdates[]): string {
   );
   if (groups.length <= MAX_COUNT_GROUPS)
     return groups
-      .map(({ members, text }) => `${text} on ${members.length > 1 ? 'each of ' : ''}${listTruncated(members)}`)
+      .toSorted((a, b) => Number(a.text === 'nothing') - Number(b.text === 'nothing'))
+      .map(({ members, text }) => {
+        const each = members.length > 1 && text !== 'nothing' ? 'each of ' : '';
+        return `${text} on ${each}${listTruncated(members)}`;
+      })
       .join('; ');
   const counts = updates.map(({ packages }) => packages.length);
   const security = Math.max(...updates.map(countSecurity));

@@ -23,7 +23,7 @@ export function getPackages(member: SimulatedMember): HostPackages {
     installed: {
       'ceph-common': { version: '19.2.1-1' },
       curl: { version: '8.5.0-2' },
-      libssl3t64: { version: '3.0.13-1', service: 'systemd-networkd' },
+      libssl3t64: { version: '3.0.13-1', source: 'openssl', service: 'systemd-networkd' },
       'linux-image-generic': { version: '6.8.0-79', source: 'linux-meta' },
       'openssh-server': { version: '9.6p1-3', source: 'openssh', service: 'ssh' },
       'qemu-block-extra': { version: '8.2.2-1' },

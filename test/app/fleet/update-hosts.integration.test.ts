@@ -281,7 +281,7 @@ test('a maintenance window that closes ends the run before the next host', async
   const card = await hosts.request('update-hosts prod');
   hosts.afterStep('install-updates', 'm2', () => (changeWindow.to = '04:01'));
   await hosts.approve();
-  expect(await hosts.readState()).toBe('succeeded');
+  expect(hosts.team.store.listRuns({}).map(({ state }) => state)).toEqual(['awaiting-approval', 'succeeded']);
   expect(card.text).toContain('2 left for the next window');
   expect(hosts.listHosts('apt-started')).toEqual(['m2']);
 });

@@ -92,6 +92,9 @@ describe('the names', () => {
   test.for([
     ['--only opensh,sudo', /No binary or source package named opensh is installed/],
     ['--except opensh', /No binary or source package named opensh is installed/],
+    ['--only kernel', /The kernel's name is linux/],
+    ['--only sudo,curl --except sudo', /--only and --except both name sudo/],
+    ['--no-reboot --stop-local', /--stop-local has no effect with --no-reboot/],
     ['--only OpenSSH', /--only takes package names in lowercase/],
     ['--only ceph-common', /no updates of ceph-common to install on m1, m2 and m3\n/],
     ['--only curl', /no updates of curl that update-hosts can install.*curl \(on hold/s],
@@ -101,6 +104,13 @@ describe('the names', () => {
     hosts.requireReboot('m1');
     expect((await hosts.request(`update-hosts prod ${options}`)).text).toMatch(answer);
     expect(await hosts.readState()).toBeUndefined();
+  });
+
+  test.for(['--only openssh --only sudo', '--only openssh, sudo'])('%s installs both', async (options) => {
+    const hosts = await startHosts(MONTH);
+    await hosts.request(`update-hosts prod ${options} m2`);
+    await hosts.approve();
+    expect(hosts.listImpacts('m2', 'apt-started')).toEqual(['apt-started openssh-server sudo']);
   });
 
   test('--except keeps back what needs the package, and may name one that has no update', async () => {
@@ -163,7 +173,7 @@ describe('--no-reboot', () => {
     await hosts.approve(25);
     expect(await hosts.readState()).toBe('succeeded');
     expect(listStops(hosts)).toEqual([]);
-    expect(card.text).toContain('for kernel 6.8.0-83-generic');
+    expect(card.text).toContain('for kernel 6.8.0-83-generic, and systemd-networkd still runs old code');
     expect(listLabels(card)).toContain('Plan reboot');
   });
 

@@ -8,8 +8,8 @@ import { PAGES, requirePage } from './pages.ts';
 const BLOCKS = PAGES.flatMap(({ blocks }) => blocks).filter(({ marks }) => marks.includes('needs=updates'));
 
 test.for(BLOCKS)('each request at $page:$line gets its plan', async ({ text }) => {
-  const team = await startTeam('staging', { name: 'prod', upgradeAfter: 'staging' });
-  for (const site of Object.values(team.sites)) findScenario('updates-pending').play(site);
+  const team = await startTeam('prod');
+  findScenario('updates-pending').play(team.sites.prod);
   for (const line of text.trim().split(/\s*\n\s*/)) {
     const answers = await team.type('Ada', line);
     const expected = line.includes('--dry-run') ? 'dry run' : 'approval needed';

@@ -27,6 +27,6 @@ const STANDING_ROUND: Journey = {
   },
 };
 
-test.concurrent.for(['Slack', 'Discord'] as const)('a standing round in %s', { timeout: 600_000 }, (frontEnd) =>
+test.for(['Slack', 'Discord'] as const)('a standing round in %s', { timeout: 600_000 }, (frontEnd) =>
   runJourney(frontEnd, STANDING_ROUND),
 );

@@ -22,12 +22,18 @@ export function parsePackageNames(text: string): Result<readonly string[], Packa
   return names.length > MAX_PACKAGE_NAMES ? err({ kind: 'too-many' }) : ok(names);
 }
 
-/** Returns the request with these names added to `--except`, or null if that would be too many. */
+/** Lists the names that are in both lists, which must be in their joined form. */
+export function listCommonNames(only: string, except: string): readonly string[] {
+  return only.split(',').filter((name) => name !== '' && except.split(',').includes(name));
+}
+
+/** Adds these names to the request's `--except`. Null if that would be too many, or could contradict its `--only`. */
 export function exceptPackages<Request extends ProcedureRequest>(
   request: Request,
   names: readonly string[],
 ): Request | null {
-  const { except = '' } = request.options;
+  const { only, except = '' } = request.options;
+  if (only !== undefined) return null;
   // `--except` covers every architecture of a package.
   const all = parsePackageNames([except, ...names.map((name) => name.replace(/:.*/, ''))].join());
   return all.ok ? { ...request, options: { ...request.options, except: all.value.join() } } : null;
