@@ -110,7 +110,11 @@ function hasReadError(result: Report['results'][number]): boolean {
 /** Returns false if standard output could not be written. A monitoring plugin reports its errors there too. */
 async function printReport(report: Report, format: 'json' | 'text', warnings: string[]): Promise<boolean> {
   if (format === 'json') return writeStdout(formatJsonReport(report));
-  if (report.file !== null) return 'isWritten' in report.file ? report.file.isWritten : writeStdout(report.file);
+  if (report.file !== null) {
+    const isWritten = 'isWritten' in report.file ? report.file.isWritten : await writeStdout(report.file);
+    // A run's file only lists its packages. Its card follows, and so stays on the screen.
+    if (!isWritten || report.command !== 'runs') return isWritten;
+  }
   const [first] = report.results;
   if (first?.kind === 'logs') return printLog(first, warnings);
   const layout = outputLayout();

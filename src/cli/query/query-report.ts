@@ -34,7 +34,7 @@ export interface Report {
   readonly results: readonly (JsonOutput & { readonly health?: Health })[];
   readonly error: ReportError | null;
   readonly cards: readonly Message[];
-  /** The export that `--format` requested. A long one has already been streamed to standard output. */
+  /** A run's packages, or the export that `--format` requested. A long export has already been streamed to standard output. */
   readonly file: Uint8Array | { readonly isWritten: boolean } | null;
 }
 

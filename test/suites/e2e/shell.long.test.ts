@@ -56,6 +56,15 @@ describe.skipIf(process.platform !== 'linux')('commands at the shell', () => {
     expect([again.code, JSON.parse(again.stdout).results[0].reasons[0].code]).toEqual([0, 'nothing-to-do']);
   });
 
+  test('runs shows the plan of a host update after its packages', { timeout: 300_000 }, async () => {
+    const cluster = await openSimulatedConsole('restricted', 'updates-pending');
+    await startService(cluster);
+    const paths = ['--config', cluster.config, '--data', cluster.dataDir];
+    await run(['update-hosts', 'rehearsal', '--as', 'alice', ...paths]);
+    const { stdout } = await run(['runs', 'last', ...paths]);
+    expect(stdout).toMatch(/install +sudo .*sha256:.*Requested by.*Instances.* approve r\w{6}/s);
+  });
+
   test('the exit code of --wait is the outcome', { timeout: 300_000 }, async () => {
     const cluster = await openSimulatedConsole('restricted', 'evacuation-fails');
     const service = await startService(cluster);
