@@ -169,6 +169,14 @@ describe.skipIf(!hasProgram('apt-get'))('staging host updates', () => {
     expect(install(member, staged)).toMatchObject({ status: 'done', installed: '1' });
   });
 
+  test('removes what an interrupted preview has left, but not the files of one that has just begun', () => {
+    const member = createMember();
+    const [old, recent] = ['AbC123', 'xyZ789'].map((suffix) => `var/cache/lockstep-updates.${suffix}`);
+    member.must(`mkdir -p ${old}/lists ${recent} && touch -d '1 hour ago' ${old}`);
+    member.stage({ isPreview: true });
+    expect(member.must('ls -d var/cache/lockstep*')).toBe(recent);
+  });
+
   test.each([
     ['unsupported-system', (member) => member.root.put('etc/os-release', 'ID="rocky"\nID_LIKE="rhel"\n')],
     ['apt-update', (member) => member.root.remove('repository/dists')],

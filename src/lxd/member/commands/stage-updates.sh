@@ -47,6 +47,8 @@ adopt_unneeded_dir() {
 # apt's unprivileged download user must be able to enter the directory.
 open_staging_dir() {
   (umask 022 && mkdir -p "$UPDATES_PARENT") || failed reason=folder
+  # A reboot during a dry run leaves its directory behind.
+  find "$UPDATES_PARENT" -maxdepth 1 -type d -name "$UPDATES_NAME.??????" -mmin +10 -exec flock -n {} rm -rf {} ';'
   if [ -z "$run_id" ]; then
     preview_dir=$(mktemp -d "$UPDATES_PARENT/$UPDATES_NAME.XXXXXX") || failed reason=folder
     trap 'rm -rf "$preview_dir"' EXIT
