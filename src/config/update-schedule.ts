@@ -102,12 +102,14 @@ export function findScheduleProblem(
   const common = listCommonNames(String(schedule.options['only'] ?? ''), String(schedule.options['except'] ?? ''));
   if (common.length > 0)
     return { text: `only and except both name ${listAll(common)}.`, next: 'Keep each name in one of them.' };
+  if ('no-reboot' in schedule.options && EVACUATION_MODES.some((mode) => mode in schedule.options))
+    return { text: 'evacuation has no effect with noReboot.', next: 'Remove one of them.' };
   const fits = listSamples(schedule).map((at) => window === undefined || isWithinWindow(window, at));
   if (fits.includes(false)) {
     const season = fits.includes(true) ? ' for part of the year, because of daylight saving time' : '';
     return {
       text: `The update schedule starts outside the maintenance window${season}.`,
-      next: 'Choose a day and a time within changeWindow, in its time zone.',
+      next: 'Choose a day and a time within changeWindow, in its time zone. Its days are those on which it opens.',
     };
   }
   if (first === undefined) return null;

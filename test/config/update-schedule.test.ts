@@ -58,6 +58,11 @@ test.each([
   ],
   ['a name that no package has', withKeys('updateSchedule: {when: every Monday 02:00, only: "a;b"}'), 'a;b'],
   ['a name in both lists', withKeys('updateSchedule: {when: every mon 02:00, only: sudo, except: sudo}'), 'both name'],
+  [
+    'an evacuation without a reboot',
+    withKeys('updateSchedule: {when: every mon 02:00, noReboot: true, evacuation: stop-local}'),
+    'no effect',
+  ],
   ['more rounds than staging', withStaging('second Tuesday 02:00', 'every Thursday 02:00'), 'only once a month'],
   ["staging's time", withStaging('every Tuesday 02:00', 'second Tuesday 02:00'), 'at the same time'],
 ])('refuses %s', (_, yaml, text) => {

@@ -87,11 +87,12 @@ export function formatRunType(plan: Run['plan']): string {
 }
 
 /** Returns the command that creates a new plan of the same kind as this run. `at` replaces its start time. */
-export function buildReplanCommand({ cluster, plan }: Pick<Run, 'cluster' | 'plan'>, at: string | null = null): string {
+export function buildReplanCommand({ cluster, plan, endedAt }: Run, at: string | null = null): string {
   const procedure = readProcedure(plan);
   const command = getMessages(procedure).replanCommand?.(cluster) ?? formatRequestCommand(cluster, procedure);
   if (at !== null) return `${command} --at ${at}`;
-  return plan.startsAt === undefined ? command : `${command} --at "${clockTime(plan.startsAt)}"`;
+  if (plan.startsAt === undefined) return command;
+  return `${command} --at ${(endedAt ?? 0) >= plan.startsAt ? '<time>' : `"${clockTime(plan.startsAt)}"`}`;
 }
 
 /** Formats the state of a run, including the start time if the run is scheduled. */

@@ -87,10 +87,15 @@ const UNJUDGED: Readonly<Record<UnjudgedReason, (names: string) => string>> = {
   'no-peer': (names) => `the connectivity of ${names} (the host reached no other member)`,
 };
 
+/** An instance without an address had no network to keep. */
+function countIntact({ compared, lacking, unjudged }: HostComparison): number {
+  return Math.max(0, compared - lacking - (unjudged.find(({ reason }) => reason === 'no-address')?.count ?? 0));
+}
+
 /** Says how many instances are as before, and what could not be judged. Returns an empty string if there were none. */
 export function formatComparisonResult(hosts: readonly ComparedHost[]): string {
   const comparisons = hosts.flatMap(({ comparison }) => comparison ?? []);
-  const intact = comparisons.reduce((sum, { compared, lacking }) => sum + compared - lacking, 0);
+  const intact = comparisons.reduce((sum, comparison) => sum + countIntact(comparison), 0);
   const unjudged = groupBy(
     comparisons.flatMap((comparison) => comparison.unjudged),
     ({ reason }) => reason,

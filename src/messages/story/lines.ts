@@ -87,7 +87,10 @@ type LineFormatter<C extends RunEvent['code']> = (
 
 /** An entry with any other code is shown as the first sentence of its stored text. */
 const RUN_LINES: { readonly [C in RunEvent['code']]?: LineFormatter<C> } = {
-  'plan-refused': ({ strategy = 'recover' }, { who }) => `Lockstep refused ${who}'s request for "${strategy}"`,
+  'plan-refused': ({ strategy = 'recover', reasons }, { who }) =>
+    reasons.includes('nothing-to-do')
+      ? `${who} requested "${strategy}", which had nothing to do`
+      : `Lockstep refused ${who}'s request for "${strategy}"`,
   'approval-asked': ({ why }, { who, what, run }) =>
     `${who} ${run === undefined ? `requested ${what}` : `asked to ${formatRunAction(run, 'base')}`}${quote(why)}`,
   unplanned: (event) => formatDetails([event], undefined),

@@ -35,7 +35,7 @@ export function describeReboots(
   return {
     downtime: details.hasOutage
       ? `The ${pkg.product} API is down on all members while the only database voter reboots.`
-      : `None for the ${pkg.product} API: the other members keep quorum.`,
+      : `None for the ${pkg.product} API${details.hosts.length === 0 ? '' : ': the other members keep quorum'}.`,
     instances: joinSentences(
       isConditional(planned)
         ? formatConditionalInstances(details)

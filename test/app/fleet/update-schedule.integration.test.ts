@@ -59,6 +59,13 @@ test('a round without an approval gets one reminder, and one call whose button p
   expect(listStates(site)).toEqual(['expired', 'succeeded']);
 });
 
+test('a late approval of a round is not advised to request a time that has passed', async () => {
+  const site = await start(PROD);
+  await site.liveUntil('tue');
+  const [answer] = await site.type('Ben', `approve ${site.listRuns()[0].id}`);
+  expect(answer.text).toMatch(/expired.*update-hosts prod .*--at <time>/s);
+});
+
 test('a refused round is said once, and its button keeps the time', async () => {
   const site = await start(PROD);
   await site.type('Ada', 'watch off prod');

@@ -43,7 +43,7 @@ test('a round is posted, started and reported, and its rest follows in the next 
 
   const startsAt = Date.now() + LEAD_MS;
   const day = new Date(startsAt).toLocaleDateString('en', { weekday: 'long', timeZone: 'UTC' });
-  // The first host's reboot and settle time take more than a minute.
+  // The first host's installation, reboot and settle time take more than a minute.
   const window = `    changeWindow: {from: "${toTime(startsAt)}", to: "${toTime(startsAt + MINUTE_MS)}"}\n`;
   const unscheduled = readFileSync(config, 'utf8');
   appendFileSync(config, `${window}    updateSchedule: {when: "every ${day} ${toTime(startsAt)}", security: true}\n`);
@@ -71,7 +71,7 @@ test('a round is posted, started and reported, and its rest follows in the next 
     await expect.poll(async () => (await listStates())[0], WAIT).toBe('running');
 
     // The next window opens a few minutes after this run, instead of tomorrow.
-    const next = Date.now() + 4 * MINUTE_MS;
+    const next = Date.now() + 5 * MINUTE_MS;
     writeFileSync(
       config,
       `${unscheduled}    changeWindow: {from: "${toTime(next)}", to: "${toTime(next + 30 * MINUTE_MS)}"}\n`,
@@ -79,7 +79,7 @@ test('a round is posted, started and reported, and its rest follows in the next 
     await lab.waitUntil('the window has closed', () => Promise.resolve(toTime(Date.now()) !== toTime(startsAt)), 90);
     service.child.kill('SIGHUP');
     await expect.poll(listStates, WAIT).toEqual(['succeeded', 'awaiting-approval']);
-    expect(await listRebooted(lab, bootIds)).toHaveLength(1);
+    expect((await runOnAll(lab, COUNT_PENDING)).filter((count) => count === '0')).toHaveLength(1);
     const [first] = await listRuns();
     expect(JSON.stringify((await type(`runs ${first.run}`)).lines)).toContain('maintenance window closed before');
 
