@@ -39,7 +39,7 @@ export interface SecurityLists {
   readonly validUntil: number | null;
 }
 
-export type AptAnswer =
+type AptAnswer =
   | { readonly kind: 'listed'; readonly updates: readonly PendingPackage[]; readonly lists: readonly SecurityLists[] }
   /** `text` is untrusted member output. */
   | { readonly kind: 'failed'; readonly text: string };
