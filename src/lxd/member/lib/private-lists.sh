@@ -3,9 +3,11 @@
 . lib/host-updates.sh
 
 # print_indexes APT_OPTION...: prints URI SUITE/COMPONENT … for each package index of the sources, without credentials.
+# apt gets no lists, because it would first parse them all.
 print_indexes() {
   # shellcheck disable=SC2016,SC2086 # apt expands its own format, and the options are split on purpose.
-  apt-get $APT_OPTIONS "$@" indextargets --no-release-info --format '$(DESCRIPTION)' 'Created-By: Packages'
+  apt-get $APT_OPTIONS $READ_ONLY_APT_OPTIONS -o "Dir::State::Lists=$APT_DIR/no-lists" "$@" \
+    indextargets --no-release-info --format '$(DESCRIPTION)' 'Created-By: Packages'
 }
 
 has_security_index() { grep -qE '^[^ ]+ [^ ]*-security[/ ]'; }
