@@ -7,6 +7,7 @@ import { canonicalJson } from '../../domain/common/canonical-json.ts';
 import { groupBy } from '../../domain/common/group-by.ts';
 import { memberNames } from '../../domain/common/ids.ts';
 import type { Update } from '../../domain/observation/failed-updates.ts';
+import { isKernelPackage } from '../../domain/plan/operations/host-updates.ts';
 import { exceptPackages } from '../../domain/plan/operations/package-names.ts';
 import type { OperationRequest } from '../../domain/plan/operations/requests.ts';
 import { buildNextCommand } from '../../domain/remediation/next-command.ts';
@@ -98,22 +99,20 @@ function suggest(context: PlannerContext, request: UpdateRequest, reasons: reado
         members: request.members,
       },
     };
-  if (says?.of === 'update-held') {
-    const rest = exceptPackages(request, nameUpdate(context, says.failure.update));
-    return {
-      hint: rest === null ? 'hold' : 'except',
-      command: { ...(rest ?? request), cluster: context.input.cluster.name },
-    };
-  }
+  if (says?.of === 'update-held') return suggestOtherUpdates(context, request, says.failure.update);
   if (reasons[0]?.code !== 'not-staged') return suggestForHosts(context, request, reasons, findBlockers);
   return { hint: 'fix', command: { ...request, cluster: context.input.cluster.name } };
 }
 
-/** `--except` refuses the name of a new dependency, which no host has installed. */
-function nameUpdate({ input }: PlannerContext, update: Update): readonly string[] {
-  if (update.kind === 'kernel') return ['linux'];
+/** Null if the failed update is all that is pending. */
+function suggestOtherUpdates({ input }: PlannerContext, request: UpdateRequest, failed: Update): Suggestion | null {
   const staged = [...(input.updates?.values() ?? [])].flatMap((result) => (result.ok ? result.value.packages : []));
-  return update.packages
-    .map(({ name }) => name)
-    .filter((name) => staged.some((each) => each.name === name && each.from !== null));
+  const held = staged.filter((each) =>
+    failed.kind === 'kernel' ? isKernelPackage(each) : failed.packages.some(({ name }) => name === each.name),
+  );
+  if (held.length === staged.length) return null;
+  // `--except` refuses the name of a new dependency, which no host has installed.
+  const names = failed.kind === 'kernel' ? ['linux'] : held.filter(({ from }) => from !== null).map(({ name }) => name);
+  const rest = exceptPackages(request, names);
+  return { hint: rest === null ? 'hold' : 'except', command: { ...(rest ?? request), cluster: input.cluster.name } };
 }
