@@ -56,7 +56,7 @@ export function aProbeSample(overrides: Partial<ProbeMetrics> = {}): ProbeMetric
 }
 
 export const SAMPLE_METRICS: ScrapeData = {
-  clusters: [{ name: 'prod', members: ['m1', 'm2'], watchEveryMs: 60_000 }],
+  clusters: [{ name: 'prod', members: ['m1', 'm2'], watchEveryMs: 60_000, updatesCoveredUntil: 1_700_000_000_000 }],
   runs: [
     { strategy: 'patch-in-place', state: 'succeeded', count: 3 },
     { strategy: 'rollback', state: 'awaiting-approval', count: 1 },
