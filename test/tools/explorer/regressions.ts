@@ -1114,7 +1114,7 @@ const ENTRIES: readonly Regression<Partial<Story> & Pick<Story, 'seed' | 'action
       yieldsToOldLeader: true,
       neverReturning: ['m1', 'm2', 'm3', 'm4', 'm5'],
       users: { load: 'never idle', shutdownTimeoutMin: 0 },
-      actions: [{ kind: 'planned work', line: 'reboot prod', approvalS: 120, movedInstance: 'app10' }],
+      actions: [{ kind: 'planned work', line: 'reboot prod', approvalS: 120, movedInstance: 'app8' }],
     },
   },
   {
