@@ -183,11 +183,7 @@ function formatResult({ updates }: UpdateDetails, run: Run): string {
       MAX_PATHS,
     ),
     ...gaps,
-    ...listNamed(
-      hosts,
-      listOtherPending,
-      (on, names) => `${gaps.length === 0 ? 'Still' : 'Also'} pending on ${on}: ${names}.`,
-    ),
+    ...listNamed(hosts, listOtherPending, (on, names) => `Still pending on ${on}: ${names}.`),
   ];
   if (uncounted.length > 0)
     return [
