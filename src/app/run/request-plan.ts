@@ -31,7 +31,7 @@ import { planningPolicy } from '../status/probe-cluster.ts';
 import { submitForApproval, activeRunRefusal, type PlanSubmission } from './draft.ts';
 import { buildPlanFiles } from './plan-files.ts';
 import { loadDurationForecast } from './recommendation.ts';
-import type { PlanOptions } from './request-line.ts';
+import { keepStartTime, type PlanOptions } from './request-line.ts';
 import { loadRolloutContext } from './rollout-context.ts';
 import { describeWindow, resolveStartTime } from './start-time.ts';
 import { buildUntestedRefusal } from './untested-refusal.ts';
@@ -106,7 +106,7 @@ export async function requestPlan(
   const policy = planningPolicy(async (probed) => listRefusalCodes(await planFrom(probed)));
   const inspection = await inspectCluster(ctx, cluster, policy);
   const finalResult = await planFrom(inspection);
-  const answer = formatPlannerResult(finalResult);
+  const answer = formatPlannerResult(keepStartTime(finalResult, planning.operation, at));
   if (answer.kind === 'refusal') {
     return refusePlan(ctx, inspection, planning, answer.refusal, planning.listChoices?.(finalResult) ?? []);
   }

@@ -1,7 +1,7 @@
 /** Requests that Lockstep makes itself. They take the path of a user's command, and only their approval card is posted. */
 import type { Person } from '../../domain/common/person.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
-import { formatRequestCommand, type OperationRequest } from '../../domain/plan/operations/requests.ts';
+import type { OperationRequest } from '../../domain/plan/operations/requests.ts';
 import type { RunEvent } from '../../domain/timeline/event-payloads.ts';
 import { buildOwnEntry } from '../../domain/timeline/timeline.ts';
 import { formatOwnEvents } from '../../messages/runs/run.ts';
@@ -71,8 +71,7 @@ export function reportUnplanned(
   const now = deps.clock.nowMs();
   const at = chooseRetryTime(cluster, work.at, now);
   const command = formatRequestLine(cluster.name, request, { at, reason: null, dryRun: false });
-  // Advice that only repeats the request would lose its start time.
-  const hasAdvice = refusal !== null && !refusal.next.endsWith(formatRequestCommand(cluster.name, request));
+  const hasAdvice = refusal !== null && !refusal.next.endsWith(command);
   const says: readonly RunEvent[] = [
     { code: 'unplanned', cluster: cluster.name, ...work, refusal: refusal?.text ?? null },
     { code: 'plan-again', command, ...(hasAdvice && { after: refusal.next }) },

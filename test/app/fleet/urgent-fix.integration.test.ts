@@ -106,6 +106,12 @@ describe('the names', () => {
     expect(await hosts.readState()).toBeUndefined();
   });
 
+  test('the advice after a refusal keeps the start time', async () => {
+    const hosts = await startHosts(MONTH);
+    const { text } = await hosts.request('update-hosts prod --only opensh --at "in 2h"');
+    expect(text).toContain('update-hosts prod --dry-run --at "in 2h"');
+  });
+
   test.for(['--only openssh --only sudo', '--only openssh, sudo'])('%s installs both', async (options) => {
     const hosts = await startHosts(MONTH);
     await hosts.request(`update-hosts prod ${options} m2`);
