@@ -81,7 +81,7 @@ const STEP_PARAMS: readonly StepParams[] = [
   { kind: 'check-upgraded', ...SNAP_STEP },
   { kind: 'check-resources', member: 'm1', waitS: 60 },
   { kind: 'tidy-upgrade', ...SNAP_STEP },
-  { kind: 'verify-updates', sha256: 'a'.repeat(64) },
+  { kind: 'verify-updates', run: RUN, sha256: 'a'.repeat(64) },
   { kind: 'install-updates', run: RUN, sha256: 'a'.repeat(64), waitS: 3600 },
   { kind: 'restart-services', run: RUN, unlessReboot: true },
   { kind: 'check-login' },

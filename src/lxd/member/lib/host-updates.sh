@@ -29,7 +29,7 @@ use_updates_dir() {
   removals_file="$1/removals"
 }
 
-use_run_updates_dir() { use_updates_dir "$UPDATES_PARENT/$UPDATES_NAME${run_id:+-$run_id}"; }
+use_run_updates_dir() { use_updates_dir "$UPDATES_PARENT/$UPDATES_NAME-$run_id"; }
 
 # print_unneeded_dirs RUN,...: prints the names of the directories that belong to none of these runs.
 print_unneeded_dirs() {

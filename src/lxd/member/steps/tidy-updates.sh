@@ -4,7 +4,7 @@
 
 define_tidy_updates() {
   describe packages change
-  optional run is_run_id; run_id=$value
+  required run is_run_id; run_id=$value
 }
 
 run_tidy_updates() {

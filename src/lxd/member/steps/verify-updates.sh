@@ -3,7 +3,7 @@
 
 define_verify_updates() {
   describe packages read
-  optional run is_run_id; run_id=$value
+  required run is_run_id; run_id=$value
   required sha256 is_sha256; approved_sha256=$value
 }
 
