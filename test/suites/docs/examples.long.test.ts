@@ -74,8 +74,14 @@ describe.skipIf(process.platform !== 'linux')('documented commands', () => {
     return new Promise((resolve) => child.once('close', (code) => resolve({ code, output })));
   }
 
-  test('every chat block runs in the console, in order', async () => {
-    const chatBlocks = blocks.filter((block) => block.language === 'lxd');
+  // An edit needs the incident's ID if other blocks have just had incidents too, so these get their own database.
+  test.for([
+    { topic: 'incidents', directory: 'incidents' },
+    { topic: 'anything else', directory: '.local/state/lockstep' },
+  ])('every chat block about $topic runs in the console, in order', async ({ topic, directory }) => {
+    const chatBlocks = blocks.filter(
+      ({ language, text }) => language === 'lxd' && text.startsWith('incident ') === (topic === 'incidents'),
+    );
     // Clean up after each block, so that the next block does not find an open run or incident.
     const lines = chatBlocks.flatMap(({ text }) => [
       ...text
@@ -85,7 +91,7 @@ describe.skipIf(process.platform !== 'linux')('documented commands', () => {
       'abort',
       'incident resolve',
     ]);
-    const data = join(home, '.local/state/lockstep');
+    const data = join(home, directory);
     const console = ['console', '--json', '--config', config, '--data', data];
     const result = await launch(console, `${lines.join('\n')}\n`).ended;
     expect(result.code, result.stderr).toBe(0);

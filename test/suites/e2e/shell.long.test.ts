@@ -60,9 +60,9 @@ describe.skipIf(process.platform !== 'linux')('commands at the shell', () => {
     const cluster = await openSimulatedConsole('restricted', 'updates-pending');
     await startService(cluster);
     const paths = ['--config', cluster.config, '--data', cluster.dataDir];
-    await run(['update-hosts', 'rehearsal', '--as', 'alice', ...paths]);
+    await run(['update-hosts', 'rehearsal', '--only', 'sudo', '--only', 'curl', '--as', 'alice', ...paths]);
     const { stdout } = await run(['runs', 'last', ...paths]);
-    expect(stdout).toMatch(/install +sudo .*sha256:.*Requested by.*Instances.* approve r\w{6}/s);
+    expect(stdout).toMatch(/install +curl .*install +sudo .*sha256:.*Requested by.*Instances.* approve r\w{6}/s);
   });
 
   test('the exit code of --wait is the outcome', { timeout: 300_000 }, async () => {
