@@ -5,11 +5,19 @@ import { getPackaging, type Packaging } from '../../domain/observation/packaging
 import { formatRequestCommand } from '../../domain/plan/operations/requests.ts';
 import { formatNextCommand } from '../../domain/remediation/next-command.ts';
 import { canPlanAgain, canRetry, findApprovalRequest } from '../../domain/run/admission.ts';
-import { findStartBlock, isReplanRefused, listOpenSteps, type Run } from '../../domain/run/run.ts';
+import { acceptsDecision, findStartBlock, isReplanRefused, listOpenSteps, type Run } from '../../domain/run/run.ts';
 import { getStepKind } from '../../domain/run/steps.ts';
 import type { RunEvent } from '../../domain/timeline/event-payloads.ts';
-import { listTruncated, lowercaseFirst } from '../../text/grammar.ts';
-import { abortLabel, approveLabel, cancelLabel, planAgainLabel, resumeLabel, retryLabel } from '../answers/buttons.ts';
+import { inflect, listTruncated, lowercaseFirst } from '../../text/grammar.ts';
+import {
+  abortLabel,
+  acceptLabel,
+  approveLabel,
+  cancelLabel,
+  planAgainLabel,
+  resumeLabel,
+  retryLabel,
+} from '../answers/buttons.ts';
 import { formatPartialUpgradeAdvice } from '../runs/partial-upgrade.ts';
 import { findStepRemedy, formatRemedy, mayComeFromUpdate, type StepRemedy } from '../runs/remedies.ts';
 import { findStepReason, isConnectionProblem } from '../runs/step.ts';
@@ -122,11 +130,28 @@ function adviseRetry(run: Run, events: readonly RunEvent[], retry: string): Rich
   const cause = events[0]?.code;
   if (cause === 'step-open' || cause === 'ready-to-resume')
     return findEvent(events, 'step-open') === undefined ? `${retry}.` : adviseOnOpenSteps(run, events, retry);
+  const choice = adviseOnUnmet(run, events, retry);
+  if (choice !== undefined) return choice;
   if (cause === 'not-in-step' || cause === 'end-missed')
     return richText`fix what ${status} shows, then ${retry} to verify again.`;
   if (cause === 'gate-closed') return richText`see what ${status} shows, and ${retry} once the cause is gone.`;
   if (OBSTACLES.has(cause)) return `once that is resolved, ${retry}.`;
   return richText`check the cluster with ${status}, then ${retry}.`;
+}
+
+/** Covers the failed checks that `status` need not show, and that a retry alone would fail again. */
+function adviseOnUnmet(run: Run, events: readonly RunEvent[], retry: string): string | undefined {
+  const unmet = events.flatMap((event) => (event.code === 'unmet' ? [event.unmet] : []));
+  const canAccept = acceptsDecision(run, { verdict: 'done', step: null, member: null });
+  const end = canAccept ? `an approver must press ${acceptLabel()}` : PRESS_ABORT;
+  const change = unmet.find(({ code }) => code === 'snap-change');
+  if (change !== undefined)
+    return `check what "snap changes" lists on ${change.member}. Then ${end}, because the run would pause again.`;
+  const died = unmet.flatMap((each) => (each.code === 'instances-ended' && each.fate?.of === 'died' ? each.ended : []));
+  if (died.length === 0) return undefined;
+  const count = died.reduce((sum, ended) => sum + ended, 0);
+  const [those, deleted] = [inflect(count, 'that instance', 'those instances'), inflect(count, 'it', 'one')];
+  return `start ${those}, then ${retry}. If a user has deleted ${deleted}, ${end} instead.`;
 }
 
 function adviseOnOpenSteps(run: Run, events: readonly RunEvent[], retry: string): RichText {

@@ -86,8 +86,7 @@ function formatEndedInstances(
   if (fate === undefined) return `${ended} of ${all} instances on ${member} stopped during the run.`;
   const [names, them] = [formatNames(fate.names, ended), inflect(ended, 'it', 'them')];
   // If the records were unreadable when the run started, a deletion looks the same.
-  if (fate.of === 'died')
-    return `${names} on ${member} ended during the run, and ${product} has no record of a stop: find out why, and start ${them} unless a user has deleted ${them}.`;
+  if (fate.of === 'died') return `${names} on ${member} ended during the run, and ${product} has no record of a stop.`;
   if (fate.of === 'unknown')
     return `${names} on ${member} stopped during the run, and the cluster's records could not be read to see why.`;
   return `${names} went down on ${member} during this run, and ${product} started ${them} again. Either ${member} rebooted, or its service shuts instances down when it stops: find out which before you restart another member.`;
