@@ -3,6 +3,7 @@ import { afterEach, describe, expect, test } from 'vitest';
 import { findNewAddress, queueMissingCards } from '../../src/app/routing/follow-channels.ts';
 import { createCardRenderer } from '../../src/app/run/render-card.ts';
 import { watchOnce, type CachedWatchState } from '../../src/app/watch/watch-once.ts';
+import type { Action } from '../../src/chat/message.ts';
 import type { ClusterConfig } from '../../src/domain/observation/cluster-config.ts';
 import { INITIAL_WATCH_STATE } from '../../src/domain/watch/watch-state.ts';
 import { createOutbox } from '../../src/outbox/outbox.ts';
@@ -39,15 +40,20 @@ function createFixture(channel: string | null, ...answers: DeliveryResult[]) {
   const world = createWorld({ clusters, observation: downgradedAll() });
   cleanup.push(() => world.close());
   const posts: Post[] = [];
+  const buttons = new Map<string, readonly Action[]>();
   const slack: ChatPort = {
     platform: 'slack',
-    async post(address, { calls = [] }, id) {
+    async post(address, { calls = [], message }, id) {
       const answer = address.channel === WRONG ? (answers.length > 1 ? answers.shift() : answers[0]) : undefined;
       if (answer !== undefined && answer.kind !== 'delivered') return answer;
+      buttons.set(id, message.actions);
       posts.push({ id, channel: address.channel, thread: address.thread, calls });
       return { kind: 'delivered', externalId: id };
     },
-    edit: async (_address, externalId) => ({ kind: 'delivered', externalId }),
+    async edit(_address, externalId, { message }) {
+      buttons.set(externalId, message.actions);
+      return { kind: 'delivered', externalId };
+    },
   };
   const { deps, store } = world;
   (deps.chats as Map<string, ChatPort>).set('slack', slack);
@@ -68,8 +74,10 @@ function createFixture(channel: string | null, ...answers: DeliveryResult[]) {
   return {
     world,
     store,
+    clusters,
     posts,
     deliver,
+    listLabels: (card: string) => buttons.get(card)?.map(({ label }) => label),
     listRoots: (): readonly Post[] => posts.filter(({ thread }) => thread === null),
     alert: async (): Promise<void> => {
       let watched: CachedWatchState = { state: INITIAL_WATCH_STATE, writtenAt: null };
@@ -138,6 +146,21 @@ describe.each(['blocked', 'gone'] as const)('after a wrong channel has answered 
     await reload(RIGHT);
     expect(listRoots()).toMatchObject([{ id: 'joined' }]);
   });
+});
+
+test("a plan's cards gain their Approve button when a reload opens the maintenance window", async () => {
+  const { world, store, clusters, deliver, reload, listLabels } = createFixture(RIGHT);
+  clusters[0] = { ...clusters[0], changeWindow: { days: ['sun'], from: '01:00', to: '02:00', timezone: 'UTC' } };
+  const address = { platform: 'slack', channel: RIGHT, user: null, thread: null } as const;
+  const run = aRun({ expiresAt: world.clock.now + 900_000 });
+  const cards = [{ id: 'plan', subject: { kind: 'run', run: run.id }, address, parent: null }] as const;
+  const incident = { ...anOpenRequest({ id: 'iaaaaaa' }), card: { id: 'alert', address } };
+  await store.draftRun(aDraft(run, { cards, incident }));
+  await deliver();
+  const canApprove = () => ['plan', 'alert'].map((card) => listLabels(card).includes('Approve'));
+  expect(canApprove()).toEqual([false, false]);
+  await reload(RIGHT);
+  expect(canApprove()).toEqual([true, true]);
 });
 
 test('a first channel gets the alert and the plan that were waiting at the console', async () => {

@@ -7,7 +7,7 @@
 import { assertNever } from '../../domain/common/assert-never.ts';
 import type { ClusterName } from '../../domain/common/ids.ts';
 import type { ClusterConfig } from '../../domain/observation/cluster-config.ts';
-import { OPEN_STATES } from '../../domain/run/run.ts';
+import { isPending, OPEN_STATES, type Run } from '../../domain/run/run.ts';
 import type { Address } from '../../ports/chat.ts';
 import type { Card, CardSubject, Store } from '../../ports/store.ts';
 import { findCluster } from '../context/cluster-lookup.ts';
@@ -28,11 +28,20 @@ export function findNewAddress(deps: Deps, card: Card): Address | null {
 
 /**
  * Call it at the start and after a reload. Retries the unposted cards of unresolved incidents and open runs, and adds
- * their cards on each platform on which they have none.
+ * their cards on each platform on which they have none. Also renders each plan again, because its approvers and its
+ * buttons depend on the configuration.
  */
 export async function queueMissingCards(deps: Deps): Promise<void> {
   for (const cluster of deps.clusters) await queueClusterCards(deps, cluster);
+  for (const run of deps.store.listRuns({ states: OPEN_STATES }).filter(isPending))
+    await refreshPlanCards(deps.store, run);
   deps.outbox.kick();
+}
+
+/** The card of the run's incident shows the plan too. */
+async function refreshPlanCards(store: Store, { id, incident }: Run): Promise<void> {
+  const ofIncident = incident === null ? [] : store.listCards({ kind: 'incident', incident });
+  for (const card of [...store.listCards({ kind: 'run', run: id }), ...ofIncident]) await store.touchCard(card.id);
 }
 
 async function queueClusterCards({ store, chats }: Deps, cluster: ClusterConfig): Promise<void> {
