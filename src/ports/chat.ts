@@ -71,6 +71,8 @@ export interface ChatPort {
   readonly hasFreeEdits?: true;
   /** Set on the service's console adapter, to which consoles attach. A standalone console does not have it. */
   readonly acceptsConsoles?: true;
+  /** Returns the attached consoles that show what monitoring reports. */
+  listWatchers?(): readonly Address[];
   /** `nonce` deduplicates repeated posts of the same card on platforms that support it. */
   post(address: Address, rendered: RenderedMessage, nonce: string): Promise<DeliveryResult>;
   edit(address: Address, externalId: string, rendered: RenderedMessage): Promise<DeliveryResult>;

@@ -47,6 +47,8 @@ export interface AttachedService {
   runStates(): Promise<readonly RunState[]>;
   /** Requests the card of a run, and all its later edits. */
   follow(run: string): Promise<void>;
+  /** Requests what monitoring reports from now on and, with `showsOpen`, the unresolved incidents. */
+  watch(options: { readonly showsOpen: boolean }): Promise<void>;
   /** Probes over the service's connections. Resolves to null if it has no identical cluster, or does not respond. */
   probe(cluster: ClusterConfig, options: ProbeRequest): Promise<ClusterObservation | null>;
   disconnect(): void;
@@ -180,7 +182,7 @@ function isFrameOfKind<K extends ServiceFrame['kind']>(frame: ServiceFrame | nul
 
 type ResponseFrame = Extract<ServiceFrame, { ask: number }>;
 type WithoutId<F> = F extends unknown ? Omit<F, 'ask'> : never;
-type RequestFrame = WithoutId<Extract<ConsoleFrame, { kind: 'typed' | 'settle' | 'follow' | 'probe' }>>;
+type RequestFrame = WithoutId<Extract<ConsoleFrame, { kind: 'typed' | 'settle' | 'follow' | 'watch' | 'probe' }>>;
 
 const CONNECTION_LOST: CommandOutcome = { kind: 'threw', runs: [], background: false };
 
@@ -263,6 +265,7 @@ function createAttachedService(socket: Socket, reader: FrameReader, info: Servic
     },
     runStates: () => fetchRunStates('now'),
     follow: async (run) => void (await sendRequest({ kind: 'follow', run })),
+    watch: async ({ showsOpen }) => void (await sendRequest({ kind: 'watch', showsOpen })),
     async probe(cluster, { timeoutMs, onMember }) {
       const answered = sendRequest({ kind: 'probe', key: computeProbeKey(cluster), timeoutMs });
       const id = lastRequestId;

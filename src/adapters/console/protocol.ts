@@ -78,6 +78,8 @@ export const CONSOLE_FRAME = z.discriminatedUnion('kind', [
   }),
   // Asks for the card of a run, which the service then keeps up to date.
   z.object({ kind: z.literal('follow'), ask: z.number(), run: z.string() }),
+  // Asks for what monitoring reports from now on and, with `showsOpen`, for the unresolved incidents.
+  z.object({ kind: z.literal('watch'), ask: z.number(), showsOpen: z.boolean() }),
   z.object({
     kind: z.literal('typed'),
     ask: z.number(),

@@ -44,6 +44,7 @@ export interface ConsoleHost {
   probe(key: string, options: ProbeRequest): Promise<ClusterObservation | null>;
   /** Posts the run's card to a console, unless that console already has one. */
   showRun(run: string, address: Address): Promise<void>;
+  showOpenIncidents(address: Address): Promise<void>;
 }
 
 export interface ConsoleServerOptions {
@@ -73,6 +74,7 @@ interface ConsoleClient {
   readonly runs: Set<RunId>;
   /** Commands in progress, by request ID. A controller is aborted when the user stops waiting. */
   readonly waiting: Map<number, AbortController>;
+  isWatching: boolean;
 }
 
 /** Maximum socket path length in bytes on macOS (Linux allows four more). Node.js silently truncates a longer path. */
@@ -141,7 +143,8 @@ export function createConsoleServer(options: ConsoleServerOptions): ConsoleServe
   ): ConsoleClient {
     const proofPath = join(getConsoleSocketPaths(dataDir).directory, proof);
     const user = login === undefined ? null : { login, osUser: consumeProofFile(proofPath, options.osUser) };
-    const client = { socket, channel: `console-${proof}`, user, runs: new Set<RunId>(), waiting: new Map() };
+    const channel = `console-${proof}`;
+    const client = { socket, channel, user, runs: new Set<RunId>(), waiting: new Map(), isWatching: false };
     clients.set(client.channel, client);
     if (user !== null) log.info('console attached', user);
     const members = host.memberNames();
@@ -174,6 +177,11 @@ export function createConsoleServer(options: ConsoleServerOptions): ConsoleServe
       }
       if (frame.kind === 'follow') {
         await host.showRun(frame.run, toAddress(client));
+        sendFrame(client.socket, { kind: 'settled', ask: frame.ask, states: [] });
+      }
+      if (frame.kind === 'watch') {
+        if (frame.showsOpen) await host.showOpenIncidents(toAddress(client));
+        client.isWatching = true;
         sendFrame(client.socket, { kind: 'settled', ask: frame.ask, states: [] });
       }
       if (frame.kind === 'settle') {
@@ -213,6 +221,7 @@ export function createConsoleServer(options: ConsoleServerOptions): ConsoleServe
   return {
     platform: 'console',
     acceptsConsoles: true,
+    listWatchers: () => [...clients.values()].filter(({ isWatching }) => isWatching).map(toAddress),
     hasFreeEdits: true,
     post: (address, rendered, nonce) => Promise.resolve(deliver('post', address, nonce, rendered)),
     edit: (address, id, rendered) => Promise.resolve(deliver('edit', address, id, rendered)),

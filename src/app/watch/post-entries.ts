@@ -17,13 +17,13 @@ import type { WatchDeps } from './watch-deps.ts';
 /** The most messages that one probe causes for one kind of finding. */
 const MAX_MESSAGES = 4;
 
-/** Returns the cluster's channels, or the console if it has none. */
+/** Returns the cluster's channels, or the console if it has none, and each attached console that shows alerts. */
 export function listNotificationAddresses(
   { chats }: Pick<WatchDeps, 'chats'>,
   cluster: ClusterConfig,
 ): readonly [Address, ...Address[]] {
   const [first, ...others] = listChannelAddresses(chats, cluster);
-  return [first ?? CONSOLE_ADDRESS, ...others];
+  return [first ?? CONSOLE_ADDRESS, ...others, ...(chats.get('console')?.listWatchers?.() ?? [])];
 }
 
 /** Gives the cluster's unresolved incident its cards, if the card of a shared outage has stood for it so far. */
@@ -33,6 +33,18 @@ export function showIncident(deps: Writing<WatchDeps>, cluster: ClusterConfig): 
   const subject = { kind: 'incident', incident: incident.id } as const;
   for (const address of listNotificationAddresses(deps, cluster))
     deps.tx.addCard({ id: deps.ids.messageId(), subject, address, parent: null });
+}
+
+/** Gives a console that has just attached the cards of the unresolved incidents. */
+export async function showOpenIncidents({ store, clusters, ids, outbox }: WatchDeps, address: Address): Promise<void> {
+  for (const { name } of clusters) {
+    const incident = store.findOpenIncident(name);
+    // An incident that gets a card no longer counts as shown by the card of a shared outage.
+    if (incident === null || findHiddenIncident(store, name) !== null) continue;
+    const subject = { kind: 'incident', incident: incident.id } as const;
+    await store.addCard({ id: ids.messageId(), subject, address, parent: null });
+  }
+  outbox.kick();
 }
 
 export function findHiddenIncident(store: Store, cluster: ClusterName): Incident | null {
@@ -115,8 +127,11 @@ export function postEntryAt(
   { sequence }: TimelineEntry,
 ): void {
   const subject = { kind: 'timeline-entry', sequence } as const;
-  for (const address of addresses)
-    tx.addCard({ id: `watch-t${sequence}-${address.platform}`, subject, address, parent: null });
+  for (const address of addresses) {
+    // Each attached console has a channel of its own.
+    const place = address.platform === 'console' ? address.channel : address.platform;
+    tx.addCard({ id: `watch-t${sequence}-${place}`, subject, address, parent: null });
+  }
 }
 
 export function buildPayload(code: WatchEvent['code'], { next }: Alert): WatchEvent {

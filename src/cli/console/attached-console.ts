@@ -77,7 +77,11 @@ async function runAttachedSession(service: AttachedService, { json, as }: Consol
   const name = acceptName(as, service) ?? service.login;
   const session = createSession({ ...service, chat, ids: createIds(), name, waitsForRuns: !isInteractive });
   const greeting = formatAttachedGreeting({ version: readVersion(), clusters: service.clusters, name }, service.pid);
-  if (!json) printGreeting(terminal, greeting);
+  if (!json) {
+    printGreeting(terminal, greeting);
+    // In a script, the buttons of an earlier incident would take the numbers of those that it means to press.
+    await service.watch({ showsOpen: isInteractive });
+  }
   const interrupted = createShutdownSignal({ interrupts: !isInteractive });
   const stop = AbortSignal.any([interrupted, service.gone]);
   await readCommands(terminal, { session, stop, exitNotice: formatExitEffect('service') }, service);

@@ -28,6 +28,7 @@ import { saveServiceOutlets } from '../../app/watch/alert-outlets.ts';
 import { listAlertNotices } from '../../app/watch/alert-reach.ts';
 import { checkHeartbeat } from '../../app/watch/heartbeat-status.ts';
 import { sendHeartbeats } from '../../app/watch/heartbeat.ts';
+import { showOpenIncidents } from '../../app/watch/post-entries.ts';
 import { startWatch, type Watch } from '../../app/watch/start-watch.ts';
 import { recordWebhookResult } from '../../app/watch/webhook-health.ts';
 import { disconnectedMessage } from '../../chat/views/disconnected.ts';
@@ -155,6 +156,7 @@ export async function startService(options: ServiceOptions): Promise<Result<Serv
       await ensureConsoleCard({ deps: lockstep.deps, address }, requireRunId(run));
       lockstep.deps.outbox.kick();
     },
+    showOpenIncidents: (address) => showOpenIncidents(lockstep.deps, address),
   });
   const chatsStarted = startChats(chats, api, options);
   closeRemovedClusters(lockstep.deps).catch((cause: unknown) =>

@@ -51,4 +51,35 @@ describe.skipIf(process.platform !== 'linux')('a terminal attached to the servic
     expect(await window.ended).toBe(0);
     expect(service.lockstep.store.listRuns({})[0]?.state).toBe('succeeded');
   });
+
+  test('shows the alert of a cluster that has a channel, also if it attaches afterward', async () => {
+    const folder = makeTemporaryDirectory();
+    const simulator = await runSimulator({ scenario: 'stopped-all', dir: folder.path, idleMs: 0 });
+    cleanup.push(async () => {
+      await simulator.close();
+      folder.remove();
+    });
+    const slack = await openSlack(cleanup, 'record');
+    const clusters = loadChatClusters(simulator.config, { slack: true, discord: false });
+    const { dataDir, service } = await openService(cleanup, { clusters, slack, codeVersion: readVersion() });
+    const attach = () => openWindow(['console', '--data', dataDir, '--as', 'ada'], { columns: 100, rows: 60 });
+    const alert = /LXD is (down|stopped) on all 3 members[^]*Acknowledge/;
+
+    const early = attach();
+    await early.shows(/Attached to[^]*ada>$/);
+    expect(service.lockstep.store.listIncidents({})).toEqual([]);
+    clusters[0] = { ...clusters[0], watchEveryMs: 2000 };
+    service.reconfigured();
+    await early.shows(alert);
+
+    const late = attach();
+    await late.shows(alert);
+    late.type('1\r');
+    await late.shows(/acknowledged/i);
+    expect(service.lockstep.store.listIncidents({})).toMatchObject([{ state: 'acknowledged' }]);
+    for (const window of [early, late]) {
+      window.type('exit\r');
+      expect(await window.ended).toBe(0);
+    }
+  });
 });
