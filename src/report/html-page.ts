@@ -12,7 +12,7 @@ h1{font-size:1.35rem;line-height:1.25;margin:.5rem 0;overflow-wrap:anywhere}h2{f
 header p,footer p,#count{color:var(--faint);margin:.2rem 0}
 a{color:var(--link)}:focus-visible{outline:3px solid var(--link);outline-offset:2px}
 .skip{position:absolute;left:-99rem}.skip:focus{left:1rem;top:.5rem;background:var(--page);padding:.4rem .8rem}
-figure{margin:.7rem 0;overflow-x:auto;border:1px solid var(--line);border-radius:6px}figure svg{display:block;width:100%;min-width:60rem;height:auto}figure svg+svg{display:none}
+figure{max-width:68rem;margin:.7rem 0;overflow:hidden;border:1px solid var(--line);border-radius:6px}figure svg{display:block;width:100%;height:auto}figure svg+svg{display:none}
 .opening{max-width:52rem;overflow-wrap:anywhere}.opening p{margin:.4rem 0}
 .draft{max-width:52rem;margin:.6rem 0;padding:.4rem .7rem;border-left:4px solid var(--bad);background:var(--soft);font-weight:600}
 .s-open tbody th{width:35%}.s-events tbody th{width:1%;white-space:nowrap;font-variant-numeric:tabular-nums}.rows td{overflow-wrap:anywhere}.rows+p{margin:.3rem 0}
@@ -34,14 +34,14 @@ fieldset{min-width:0;border:1px solid var(--line);border-radius:6px;display:flex
 select,input,button{font:inherit;color:inherit;background:var(--page);border:1px solid var(--line);border-radius:4px;padding:.15rem .4rem}
 [hidden]{display:none!important}
 @media screen and (max-width:44rem){body{padding:.5rem 1rem 2rem;font-size:14px}h1{font-size:1.1rem}tbody th{overflow-wrap:anywhere}
-figure svg:first-child{position:absolute;visibility:hidden;width:0;min-width:0;height:0}figure svg+svg{display:block;min-width:0;max-width:30rem;margin:auto}
+figure svg:first-child{position:absolute;visibility:hidden;width:0;height:0}figure svg+svg{display:block;max-width:30rem;margin:auto}
 .rows thead{display:none}.rows tr{display:flex;flex-wrap:wrap;gap:0 .8rem;padding:.3rem 0;border-bottom:1px solid var(--line)}.rows th,.rows td{border:0;padding:0}.rows tbody th{width:100%;font-weight:600}.rows td::before{content:attr(data-label) ': ';color:var(--faint)}
 .s-open tbody th{width:100%}.s-events td::before,.s-open td::before{content:none}
 #timeline thead{display:none}#timeline tr{display:flex;flex-wrap:wrap;border-bottom:1px solid var(--line)}#timeline td{border:0;padding:.1rem .4rem;overflow-wrap:anywhere}#timeline td:last-child{min-width:0;width:100%}}
 @media print{:root{--page:#fff;--ink:#000;--faint:#444;--line:#bbb;--soft:#f4f6f8;--link:#000;--bad:#803000;--good:#004d36}
 html{font-size:11px}body{max-width:none;padding:0;font-size:8.5pt;line-height:1.35}.skip,form{display:none!important}
 h1{font-size:15pt;margin:0}h2{font-size:11pt;margin:4mm 0 1mm}h3{font-size:9.5pt;margin:3mm 0 1mm}.opening,.draft{max-width:none}section+.fold{break-before:page}h2,h3,summary{break-after:avoid}ul{margin:.5mm 0;padding-left:5mm}
-figure{margin:2mm 0;border:0;overflow:visible;break-inside:avoid}figure svg{min-width:0}
+figure{max-width:210mm;margin:2mm 0;border:0;overflow:visible;break-inside:avoid}
 dl{grid-template-columns:repeat(4,1fr);gap:.8mm 5mm}dt{font-size:7.5pt}dl div,tr,ul{break-inside:avoid}h3+p,h3+p+p{break-after:avoid}
 th,td{padding:.5mm 1.5mm}thead{display:table-header-group}thead th{position:static}
 .wide{overflow:visible;max-height:none;border:0;columns:2;column-gap:6mm;column-rule:1px solid var(--line)}

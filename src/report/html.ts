@@ -55,7 +55,7 @@ export function* renderHtmlReport(subject: ReportSubject): Rendering {
     ...opening.flatMap(renderSection),
     '</div>',
   ]);
-  yield `<figure tabindex="0" role="region" aria-label="${REPORT_PAGE.chart()}">`;
+  yield `<figure aria-label="${REPORT_PAGE.chart()}">`;
   yield* renderChart(subject, 'auto', 'embedded');
   yield* renderChart(subject, 'auto', 'phone');
   yield joinLines([

@@ -24,6 +24,7 @@ import {
   truncateToWidth,
   buildFrame,
   computePlotRange,
+  PAGE_WIDTH,
   PHONE_WIDTH,
   RIGHT,
   round,
@@ -64,6 +65,12 @@ const ROWS: Readonly<Record<Exclude<ChartRow, 'member'>, { readonly label: strin
  * styles and gradients it uses.
  */
 export type Detail = 'whole' | 'bare' | 'embedded' | 'phone';
+const WIDTHS: Readonly<Record<Detail, number>> = {
+  whole: WIDTH,
+  bare: WIDTH,
+  embedded: PAGE_WIDTH,
+  phone: PHONE_WIDTH,
+};
 const TITLE_HEIGHT = 32;
 
 export function renderSvgReport(subject: ReportSubject, theme: Theme = 'auto', detail: Detail = 'whole'): string {
@@ -76,7 +83,7 @@ export function* renderChart(subject: ReportSubject, theme: Theme = 'auto', deta
   const all = buildSwimlanes({ ...subject, range: shown });
   const lanes = all.slice(0, MAX_LANES);
   const names = lanes.map((lane) => nameOf(lane, subject));
-  const width = detail === 'phone' ? PHONE_WIDTH : WIDTH;
+  const width = WIDTHS[detail];
   const frame = buildFrame(shown, Math.max(0, ...names.map((name) => name.length)), width);
   const problems = buildProblemLanes(subject);
   const instances = buildInstanceLanes(subject);
@@ -98,15 +105,15 @@ export function* renderChart(subject: ReportSubject, theme: Theme = 'auto', deta
     detail === 'phone'
       ? [`<svg class="lt" viewBox="${phoneBox}" role="img" aria-label="${description}">`]
       : [
-          `<svg xmlns="http://www.w3.org/2000/svg" class="lt" viewBox="0 ${above} ${WIDTH} ${height - above}" width="${WIDTH}" height="${height - above}" role="img" aria-labelledby="lt-title lt-desc">`,
+          `<svg xmlns="http://www.w3.org/2000/svg" class="lt" viewBox="0 ${above} ${width} ${height - above}" width="${width}" height="${height - above}" role="img" aria-labelledby="lt-title lt-desc">`,
           `<title id="lt-title">${escapeXml(formatReportTitle(subject))}</title>`,
           `<desc id="lt-desc">${description}</desc>`,
           `<style>${buildStyleSheet(theme)}</style>`,
           `<defs>${renderGradientDefinitions(lanes)}</defs>`,
-          `<rect width="${WIDTH}" height="${height}" class="lt-page"/>`,
+          `<rect width="${width}" height="${height}" class="lt-page"/>`,
           above > 0
             ? ''
-            : `<text x="20" y="30" class="lt-head lt-ink">${escapeXml(truncateToWidth(formatReportTitle(subject), WIDTH - 60, 18))}</text>`,
+            : `<text x="20" y="30" class="lt-head lt-ink">${escapeXml(truncateToWidth(formatReportTitle(subject), width - 60, 18))}</text>`,
           `<text x="20" y="50" class="lt-faint">${escapeXml(`${period}Times are UTC.${more}`)}</text>`,
         ];
   yield joinLines([...opening, ...renderGrid(frame, rows), ...rows.parts]);

@@ -3,6 +3,8 @@ import type { ReportSubject, TimeRange } from '../../domain/incident/report-subj
 import { DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS } from '../../domain/time/units.ts';
 
 export const WIDTH = 1280;
+/** In a report, the chart is scaled to the window, and must stay legible in half a screen. */
+export const PAGE_WIDTH = 960;
 export const PHONE_WIDTH = 360;
 export const RIGHT = 24;
 export const TOP = 66;
@@ -47,7 +49,7 @@ export function padRange({ from, to }: TimeRange, madeAt: number): TimeRange {
 }
 
 export function buildFrame(range: TimeRange, longestName: number, width: number): Frame {
-  const left = Math.round(Math.min(220, width / 3, Math.max(width < WIDTH ? 80 : 104, longestName * 7.6 + 32)));
+  const left = Math.round(Math.min(220, width / 3, Math.max(width < PAGE_WIDTH ? 80 : 104, longestName * 7.6 + 32)));
   const scale = (width - left - RIGHT) / (range.to - range.from);
   return {
     range,

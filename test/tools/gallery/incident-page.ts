@@ -33,6 +33,7 @@ const scheme = (value: 'light' | 'dark'): Json => ({ features: [{ name: 'prefers
 const VIEWPORTS: readonly Viewport[] = [
   { name: 'page-light', width: 1400, height: 900, media: scheme('light') },
   { name: 'page-dark', width: 1400, height: 1700, media: scheme('dark') },
+  { name: 'page-half', width: 1000, height: 1400, media: scheme('light') },
   { name: 'page-phone', width: 390, height: 1900, media: scheme('dark') },
   // A4 landscape, without margins.
   { name: 'page-paper', width: 1047, height: 1480, media: { media: 'print', ...scheme('dark') } },
