@@ -16,10 +16,7 @@ export const abort = defineCommand({
   summary: 'Stop a run after its current step. Completed steps are not rolled back.',
   params: {
     run: argument({ kind: 'run', or: ['cluster'] }, 'Run ID or cluster. Optional if only one run is active.'),
-    staging: option(
-      { kind: 'cluster' },
-      'Cancel the upgrade download on this cluster instead of a run (operators only).',
-    ),
+    staging: option({ kind: 'cluster' }, 'Cancel the download on this cluster instead of a run (operators only).'),
   },
   help: { group: 'decide', brief: 'Stop a run' },
   discordCommand: 'lxd',

@@ -6,7 +6,7 @@ import { OPERATION_OPTIONS } from './operation-options.ts';
 
 export const upgrade = defineCommand({
   name: 'upgrade',
-  summary: 'Stage a new version on all members and request approval to upgrade.',
+  summary: 'Download a new version on all members and request approval to upgrade.',
   params: {
     cluster: requiredArgument({ kind: 'cluster' }, 'The cluster to upgrade.'),
     to: option(

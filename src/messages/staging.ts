@@ -1,4 +1,4 @@
-/** Explains why a new version or the host updates could not be staged on a member, and what to do next. */
+/** Explains why a new version or the host updates could not be downloaded on a member, and what to do next. */
 import { UPDATE_PROGRAM_COMMAND } from '../text/member-program.ts';
 import type { MemberName } from '../domain/common/ids.ts';
 import type { Packaging } from '../domain/observation/packaging.ts';
@@ -16,7 +16,7 @@ interface StagingFailureText {
   readonly next: RichText;
 }
 
-const RETRY_HINT = 'then request the upgrade again. Files that are already staged are kept for 30 min';
+const RETRY_HINT = 'then request the upgrade again. Files that are already downloaded are kept for 30 min';
 
 export function formatStagingFailure(member: MemberName, staging: StagingFailure, pkg: Packaging): StagingFailureText {
   if (staging.kind === 'no-answer') {
@@ -85,7 +85,7 @@ export function formatStagingFailure(member: MemberName, staging: StagingFailure
     case 'in-use':
       return {
         code: 'not-staged',
-        text: `The staged files on ${member} are in use by another run.`,
+        text: `The downloaded files on ${member} are in use by another run.`,
         next: richText`Finish or abort that run first: ${lxdCommand('runs')}`,
       };
     case 'download':
@@ -112,7 +112,7 @@ export function formatStagingFailure(member: MemberName, staging: StagingFailure
     default:
       return {
         code: 'not-staged',
-        text: `The new version could not be staged on ${member} (${reason}).`,
+        text: `The new version could not be downloaded on ${member} (${reason}).`,
         next: `Check /var/lib/lockstep on ${member}, ${RETRY_HINT}.`,
       };
   }
@@ -160,9 +160,9 @@ function formatUpdateStagingFailure(member: MemberName, staging: StagingFailure)
       return `/boot on ${member} has no room for the new kernel${formatMissingSpace(values)}. That counts the old kernels that apt would remove. Purge another kernel that /boot has, but not the running one.`;
     case 'in-use':
     case 'updates-busy':
-      return `${member} is still staging or installing the updates of an earlier request. Wait for that to end.`;
+      return `${member} is still downloading or installing the updates of an earlier request. Wait for that to end.`;
     default:
-      return `The updates could not be staged in /var/cache on ${member} (${reason}).`;
+      return `The updates could not be downloaded to /var/cache on ${member} (${reason}).`;
   }
 }
 
@@ -178,7 +178,7 @@ function formatPin(member: MemberName, { packages, version, priority }: Readonly
 
 function formatProgramMismatch(reason: string, key: string | undefined): string {
   if (reason === 'outdated') return 'does not match this version of Lockstep';
-  if (reason === 'unknown-command') return 'is outdated and cannot stage an upgrade';
+  if (reason === 'unknown-command') return 'is outdated and cannot download an upgrade';
   return `rejected ${key === undefined ? 'an argument' : `the argument "${key}"`}, probably because it is outdated`;
 }
 

@@ -73,7 +73,7 @@ function summaries(lines: readonly Line[]): readonly string[] {
 test('stages the newest revision of the channel on every member and requests approval', async () => {
   const lines = await world.type('alice', 'upgrade prod --reason "monthly update"');
   expect(staged).toEqual(['m1:32455', 'm2:32455', 'm3:32455']);
-  expect(summaries(lines)[0]).toBe('prod: staging LXD 5.21.3, 0 of 3 members done');
+  expect(summaries(lines)[0]).toBe('prod: downloading LXD 5.21.3, 0 of 3 members done');
   const plan = only(lines, 'plan');
   expect(plan.strategy).toBe('upgrade');
   expect(world.store.findRun(plan.run as RunId)).toMatchObject({ reason: 'monthly update', incident: null });
@@ -106,7 +106,7 @@ test('warns about a member whose client sessions could not be checked', async ()
 
 test('shows staging progress by editing a single card', async () => {
   const lines = await world.type('alice', 'upgrade prod');
-  const ids = lines.filter(({ message }) => /staging|staged/.test(message.summary)).map(({ id }) => id);
+  const ids = lines.filter(({ message }) => /download(ing|ed on)/.test(message.summary)).map(({ id }) => id);
   expect(new Set(ids).size).toBe(1);
   expect(ids.length).toBeGreaterThan(1);
 });

@@ -47,7 +47,7 @@ export function stageUpdates(ctx: CommandContext, staging: UpdateStaging): Promi
     await card.end(
       aborted.aborted
         ? renderAborted(cluster, aborted, { refusalTitle, command: formatRequestCommand(cluster.name, request) })
-        : { message: stagedUpdatesMessage(cluster.name, updates, hasFiles ? 'staged' : 'read'), data: null },
+        : { message: stagedUpdatesMessage(cluster.name, updates, hasFiles ? 'downloaded' : 'read'), data: null },
     );
     await saveStagingCard(deps.store, files, null);
     if (!aborted.aborted) await staging.proceed(updates);

@@ -62,7 +62,7 @@ export function stagedMessage({ cluster, target, progress }: StagingView): Messa
 }
 
 /** The same for `update-hosts`, which may be followed by a refusal. A request that downloads nothing has only `read` the packages' names. */
-export function stagedUpdatesMessage(cluster: string, updates: StagedUpdates, done: 'staged' | 'read'): Message {
+export function stagedUpdatesMessage(cluster: string, updates: StagedUpdates, done: 'downloaded' | 'read'): Message {
   const ready = [...updates.values()].filter(({ ok }) => ok).length;
   return message(STAGING_CARD.updatesReady(cluster, done, ready, plural(updates.size, 'member')), 'neutral', []);
 }

@@ -2,20 +2,22 @@
 
 export const STAGING_CARD = {
   title: (cluster: string, target: string, ready: number, all: number) =>
-    `${cluster}: staging ${target}, ${ready} of ${all} members done`,
+    `${cluster}: downloading ${target}, ${ready} of ${all} members done`,
   downloaded: (doneMb: number, totalMb: number) => `${doneMb} of about ${totalMb} MB downloaded`,
-  harmless: () => 'Staging downloads the new version to each member. It does not affect the running daemons.',
+  harmless: () => 'Each member downloads the new version. That does not affect the running daemons.',
   ready: (cluster: string, target: string, members: string) =>
-    `${cluster}: ${target} is staged on ${members}. The next card shows the plan.`,
+    `${cluster}: ${target} is downloaded on ${members}. The next card shows the plan.`,
   updates: () => 'the host updates',
   downloadsUpdates: () => 'Each host fetches its package lists and downloads its updates. Nothing is installed yet.',
   previewsUpdates: () => 'For a dry run, each host fetches only its package lists, into a temporary directory.',
-  updatesReady: (cluster: string, done: 'staged' | 'read', ready: number, members: string) =>
+  updatesReady: (cluster: string, done: 'downloaded' | 'read', ready: number, members: string) =>
     `${cluster}: the pending updates were ${done} on ${ready} of ${members}.`,
   interrupted: (cluster: string) => `${cluster}: the download was interrupted. Nothing was installed.`,
-  already: (cluster: string) => `Files are already being staged on ${cluster}. That request's card shows the progress.`,
-  none: (cluster: string) => `Nothing is being staged on ${cluster}.`,
-  several: (clusters: string) => `Files are being staged on ${clusters}, and another operation is also in progress.`,
+  already: (cluster: string) =>
+    `Files are already being downloaded on ${cluster}. That request's card shows the progress.`,
+  none: (cluster: string) => `Nothing is being downloaded on ${cluster}.`,
+  several: (clusters: string) =>
+    `Files are being downloaded on ${clusters}, and another operation is also in progress.`,
   aborting: (cluster: string) => `${cluster}: stopping the download.`,
   aborted: (cluster: string, by: string) =>
     `${cluster}: the download was aborted by ${by}. Nothing was installed, and the downloaded files are being removed.`,

@@ -57,7 +57,9 @@ export function formatStepTypeTitle(strategy: RunType, call: StepParams, pkg: Pa
     case 'check-refreshed':
       return 'Check that the refresh finished and no member is online';
     case 'check-staged':
-      return pkg.hasSnapd ? 'Check that snapd can install the staged snap' : 'Check that apt can install the packages';
+      return pkg.hasSnapd
+        ? 'Check that snapd can install the downloaded snap'
+        : 'Check that apt can install the packages';
     case 'prepare-upgrade':
       return `Prepare the members${pkg.hasSnapd ? ' and block snap store access' : ''}`;
     case 'install-staged':
@@ -99,7 +101,7 @@ export function formatStepTypeTitle(strategy: RunType, call: StepParams, pkg: Pa
     case 'await-ready':
       return strategy === 'sql-live' ? `Wait for ${pkg.product} to be ready` : 'Wait for all members to be ready';
     case 'verify-updates':
-      return 'Check the hashes of the staged packages';
+      return 'Check the hashes of the downloaded packages';
     case 'install-updates':
       return 'Install the updates';
     case 'restart-services':
@@ -107,7 +109,7 @@ export function formatStepTypeTitle(strategy: RunType, call: StepParams, pkg: Pa
     case 'check-login':
       return 'Check that a new SSH connection works';
     case 'tidy-updates':
-      return 'Count what is still pending, and remove the staged packages';
+      return 'Count what is still pending, and remove the downloaded packages';
     case 'site-check':
       return `Run the site check ${call.name}`;
     case 'evacuate':

@@ -76,9 +76,9 @@ function requireUpgrade({ upgrade }: Plan): UpgradeFacts {
 }
 
 export const UPGRADE_REFUSALS: RefusalMessages<keyof UpgradeRefusals> = {
-  'not-staged': ({ members }, pkg) => `The new ${pkg.product} version is not staged on ${listAll(members)} yet.`,
+  'not-staged': ({ members }, pkg) => `The new ${pkg.product} version is not downloaded on ${listAll(members)} yet.`,
   'staged-differs': ({ members }) =>
-    `The staged files on ${listAll(members)} differ. All members need the same database schema and API extensions, and those with the same platform the same file.`,
+    `The downloaded files on ${listAll(members)} differ. All members need the same database schema and API extensions, and those with the same platform the same file.`,
   'base-missing': ({ members, base }) =>
     `The new LXD version requires ${base}, which is not installed on ${listAll(members)}. Run ${formatSnapCommand({ of: 'install-base', base })} there.`,
   'snapd-too-old': ({ members, wanted }) =>

@@ -61,7 +61,7 @@ describe.skipIf(process.platform !== 'linux')('an upgrade of a simulated cluster
     'is cleaned up by the next process after a kill during staging, and the card reports that',
     async ({ as, home }) => {
       const killed = launch(as('alice', ...UPGRADE_DUE), 'upgrade rehearsal\n');
-      await killed.printed(/staging LXD/);
+      await killed.printed(/downloading LXD/);
       // The card's ID is stored shortly after the card is printed.
       await expect.poll(() => hasStagingCard(home.path), { timeout: 60_000 }).toBe(true);
       killed.child.kill('SIGKILL');

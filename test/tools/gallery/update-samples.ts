@@ -99,7 +99,7 @@ async function buildPlanSamples(platform: ChatPlatform, id: string, scenario: Sc
   return [
     pickSample(describe('staging', 'stagingMessage'), messages),
     pickSample(describe('staged', 'stagedUpdatesMessage'), messages, ({ rendered }) =>
-      rendered.message.summary.includes('were staged'),
+      rendered.message.summary.includes('were downloaded'),
     ),
     pickSample(describe('plan', 'planMessage'), messages, hasData('plan')),
     pickSample(describe('detail', 'planDetailMessage'), detail),

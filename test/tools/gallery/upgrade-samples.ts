@@ -42,7 +42,7 @@ export async function buildUpgradeSamples(platform: ChatPlatform): Promise<reado
     pickSample(
       { id: 'upgrade-staged', group: GROUP, title: 'Staged on all members', views: ['stagedMessage'] },
       messages,
-      ({ rendered }) => rendered.message.summary.includes('is staged on'),
+      ({ rendered }) => rendered.message.summary.includes('is downloaded on'),
     ),
     pickSample(
       { id: 'upgrade-plan', group: GROUP, title: 'Plan with a scheduled start', views: ['planMessage'] },
