@@ -1,5 +1,5 @@
 /**
- * The outcome of a query, and its three forms: text, one JSON document and an exit code. docs/json.md documents the
+ * The outcome of a query, and its three forms: text, one JSON document and an exit code. docs/reference/json.md documents the
  * last two, which are a public contract.
  */
 import { toTerminalSafeJson } from '../../adapters/console/json-lines.ts';

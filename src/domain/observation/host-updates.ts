@@ -3,7 +3,7 @@
 /** `update-hosts` installs only those of the scope `host`. `held` has all that apt itself keeps back. */
 export type UpdateScope = 'host' | 'cluster' | 'held';
 
-/** Public names of why `update-hosts` does not install an update. `docs/monitoring.md` explains each. */
+/** Public names of why `update-hosts` does not install an update. `docs/reference/host-updates.md` explains each. */
 export const UPDATE_OBSTACLES = [
   'cluster',
   'dependent',

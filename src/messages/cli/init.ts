@@ -207,6 +207,6 @@ export const UPDATE_MESSAGES = {
 
 export const CONFIG_COMMENTS = {
   heading:
-    'Run "lockstep init" again to change the channel, the people or the access. docs/configuration.md describes every key.',
+    'Run "lockstep init" again to change the channel, the people or the access. docs/configuration.md covers the other settings.',
   sshConfig: 'Written by "lockstep init": the routes to members that your own OpenSSH configuration does not have.',
 } as const;

@@ -17,8 +17,8 @@ test('requests no scope that reads message history', () => {
   expect(SCOPES.map(({ name }) => name).filter((name) => name.includes('history'))).toEqual([]);
 });
 
-test('lists exactly the requested scopes in docs/deployment.md', () => {
-  const page = readFileSync(new URL('../../../docs/deployment.md', import.meta.url), 'utf8');
+test('lists exactly the requested scopes in docs/reference/integrations.md', () => {
+  const page = readFileSync(new URL('../../../docs/reference/integrations.md', import.meta.url), 'utf8');
   const documented = [...page.matchAll(/`([a-z_]+:[a-z]+|commands)`/g)].map(([, name]) => name);
   const requested = new Set([...SCOPES.map(({ name }) => name), 'connections:write']);
   expect(new Set(documented)).toEqual(requested);

@@ -67,7 +67,7 @@ describe.each(queries)('$name: $expr', ({ expr }) => {
 
 test('the docs list every Lockstep metric with its labels', () => {
   const own = [...types.keys()].filter((name) => !/^lockstep_(?:nodejs|process)_/.test(name));
-  const rows = findTableRows(requirePage('deployment.md'), 'metric');
+  const rows = findTableRows(requirePage('integrations.md'), 'metric');
   expect(new Set(listFirstColumnCodes(rows))).toEqual(new Set(own));
   for (const [name, labels] of rows) {
     const sample = name.replaceAll('`', '') + (types.get(name.replaceAll('`', '')) === 'histogram' ? '_sum' : '');
@@ -114,7 +114,7 @@ describe.skipIf(!hasProgram('promtool'))('promtool', () => {
   });
 
   test('accepts the sample configuration from the docs', () => {
-    const [sample] = requirePage('deployment.md').blocks.filter(({ marks }) => marks.includes('for=prometheus'));
+    const [sample] = requirePage('integrations.md').blocks.filter(({ marks }) => marks.includes('for=prometheus'));
     const folder = makeTemporaryDirectory();
     try {
       const file = join(folder.path, 'prometheus.yaml');

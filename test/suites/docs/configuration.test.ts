@@ -1,5 +1,5 @@
 /**
- * Checks that the `clusters.yaml` samples load, and that the tables in `docs/configuration.md` match the loader's keys,
+ * Checks that the `clusters.yaml` samples load, and that the tables in `docs/reference/settings.md` match the loader's keys,
  * limits and defaults.
  */
 import { describe, expect, test } from 'vitest';
@@ -9,7 +9,7 @@ import { load, PRIVATE_KEY, requireConfig } from '../../config/support.ts';
 import { requirePage, PAGES } from './pages.ts';
 import { listFirstColumnCodes, findTableRows } from './tables.ts';
 
-const PAGE = requirePage('configuration.md');
+const PAGE = requirePage('settings.md');
 /** The keys that `init` writes. */
 const INIT_FILES = {
   '/etc/lockstep/prod.key': { text: PRIVATE_KEY },
@@ -35,7 +35,7 @@ function withCluster(keys) {
   return stringify({ clusters: { prod: { ...keys, ssh, members } } });
 }
 
-/** Sections of a cluster's configuration. Each has a heading of the same name in `docs/configuration.md`. */
+/** Sections of a cluster's configuration. Each has a heading of the same name in `docs/reference/settings.md`. */
 const SECTIONS = [
   'members',
   'ssh',
@@ -60,7 +60,7 @@ function listProblems(section, key, value) {
 
 const knownKeys = (next) => /^Valid keys: (.*)\.$/.exec(next)?.[1]?.split(', ').toSorted();
 
-describe('the tables in configuration.md', () => {
+describe('the tables in settings.md', () => {
   test.each(SECTIONS)('list exactly the keys of %s', (section) => {
     const [problem] = listProblems(section, 'qqqqqqqqqqqq', 1);
     expect(listFirstColumnCodes(findTableRows(PAGE, 'key', section)).toSorted()).toEqual(knownKeys(problem.next));

@@ -2,6 +2,7 @@
  * Checks the README and the docs: links resolve, generated sections are up to date, and the reference tables match the
  * code.
  */
+import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { describe, expect, test } from 'vitest';
@@ -112,14 +113,27 @@ describe('the reference', () => {
   });
 });
 
-test('the links that released versions print still resolve', () => {
-  const pages = ['commands.md', 'configuration.md', 'json.md', 'setup.md'];
-  const links = [...pages, 'operation.md#alerts', 'disaster-recovery.md#add-the-host-again'];
-  expect(links.filter((link) => !isValidLink(README, `docs/${link}`))).toEqual([]);
+test('the pages that the product and the shipped files name exist', () => {
+  const found = execFileSync('grep', ['-rhoE', 'docs/[a-z/-]+\\.md(#[a-z-]+)?', 'src', 'commands', 'deploy'], {
+    cwd: ROOT,
+  });
+  const links = [...new Set(found.toString().trim().split('\n'))];
+  expect(links).toContain('docs/operation.md#alerts');
+  const sections = ['docs/deployment.md#jump-hosts', 'docs/disaster-recovery.md#add-the-host-again'];
+  expect([...links, ...sections].filter((link) => !isValidLink(README, link))).toEqual([]);
+});
+
+test.for([
+  { part: 'the guide', pattern: /^docs\/[^/]+$/, limit: 14_000 },
+  { part: 'the whole manual', pattern: /^docs\/(?!dev\/)/, limit: 40_000 },
+])('$part has at most $limit words', ({ pattern, limit }) => {
+  const words = PAGES.filter(({ name }) => pattern.test(name)).flatMap(({ text }) => text.trim().split(/\s+/));
+  expect(words.length).toBeGreaterThan(1000);
+  expect(words.length).toBeLessThanOrEqual(limit);
 });
 
 test('the manual invites the Discord bot with exactly the permissions that it needs', () => {
-  const text = ['setup.md', 'deployment.md'].map((name) => requirePage(name).text).join('');
+  const text = ['setup.md', 'integrations.md'].map((name) => requirePage(name).text).join('');
   expect(/https:\/\/discord\.com\/oauth2\/authorize\?[^`\s]+/.exec(text)?.[0]).toBe(buildInviteUrl('APPLICATION_ID'));
   for (const { name } of REQUIRED_PERMISSIONS) expect(text.replaceAll(/\s+/g, ' ')).toContain(name);
 });

@@ -1,6 +1,6 @@
 /**
  * The invariant of a bad update: it harms at most one host, and no other host installs it after that. Harm to instances
- * counts if it shows on those that ran there before, as "Before and after" in docs/procedures.md describes it. A host that
+ * counts if it shows on those that ran there before, as "Before and after" in docs/reference/procedures.md describes it. A host that
  * boots without Lockstep counts only if it is the first, and a probe shows its fault.
  */
 import { getPackages } from '../../../src/simulator/model/packages.ts';

@@ -19,36 +19,31 @@ function table(head: readonly string[], rows: readonly (readonly string[])[]): s
   return [line(head), `|${head.map(() => '---|').join('')}`, ...rows.map(line)].join('\n');
 }
 
-function commandRows(): readonly (readonly string[])[] {
-  const docs = buildCommandDocs(COMMANDS);
-  return Object.entries(HELP_GROUPS).flatMap(([id, title]) =>
-    docs
-      .filter(({ group }) => group === id)
-      .map(({ name, summary, who }, index) => [
-        index === 0 ? title : '',
-        `[\`${name}\`](#${name})`,
-        summary.split(/[.:](?: |$)|, after approval/)[0],
-        who.replaceAll('-', ' '),
-      ]),
-  );
+/** The commands that request a run share these. */
+const SHARED_OPTIONS = ['[--at <when|window>]', '[--reason "text"]', '[--dry-run]'];
+
+function formatParams(params: CommandDoc['params']): string {
+  return params.map(({ shown, help }) => `- \`${/--[a-z-]+/.exec(shown)?.[0] ?? shown}\`: ${help}`).join('\n');
 }
 
-function formatCommandSection({ name, usage, summary, params, examples }: CommandDoc): string {
-  const rows = params.map(({ shown, help }) => [`\`${shown}\``, help]);
+function formatCommandSection({ name, usage, summary, params, who }: CommandDoc, shared: CommandDoc['params']): string {
+  const own = params.filter(({ help }) => !shared.some((option) => option.help === help));
   return [
-    `## ${name}`,
-    summary,
+    `### ${name}`,
+    `${summary} Role: ${who.replaceAll('-', ' ')}.`,
     ['```text', usage, '```'].join('\n'),
-    ...(rows.length === 0 ? [] : [table(['Argument or option', 'Meaning'], rows)]),
-    ...(examples.length === 0 ? [] : [['```lxd needs=cluster', ...examples, '```'].join('\n')]),
+    ...(own.length === 0 ? [] : [formatParams(own)]),
   ].join('\n\n');
 }
 
 function formatCommandReference(): string {
   const docs = buildCommandDocs(COMMANDS);
-  const sections = Object.keys(HELP_GROUPS).flatMap((id) => docs.filter(({ group }) => group === id));
-  const index = table(['Group', 'Command', 'Purpose', 'Role'], commandRows());
-  return [index, ...sections.map(formatCommandSection)].join('\n\n');
+  const sorted = Object.keys(HELP_GROUPS).flatMap((id) => docs.filter(({ group }) => group === id));
+  const shared = docs
+    .find(({ name }) => name === 'restart')
+    .params.filter(({ shown }) => SHARED_OPTIONS.includes(shown));
+  const sections = sorted.map((doc) => formatCommandSection(doc, shared));
+  return ['The commands that request a run share these options:', formatParams(shared), ...sections].join('\n\n');
 }
 
 /**
