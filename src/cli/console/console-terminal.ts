@@ -1,4 +1,5 @@
 /** The terminal or pipe of `lockstep console`, whether it runs Lockstep itself or is attached to the service. */
+import { isatty } from 'node:tty';
 import { COMMANDS } from '../../../commands/index.ts';
 import { createConsoleChat, type ConsoleChat, type ConsoleChatOptions } from '../../adapters/console/chat.ts';
 import { runInteractive, type InteractiveOptions } from '../../adapters/console/interactive.ts';
@@ -20,7 +21,7 @@ export interface ConsoleTerminal {
 }
 
 export function openConsoleTerminal(options: Pick<ConsoleChatOptions, 'json' | 'filesDirectory'>): ConsoleTerminal {
-  const isInteractive = process.stdin.isTTY && process.stdout.isTTY && !options.json;
+  const isInteractive = isatty(0) && isatty(1) && !options.json;
   const output = createOutput(process.stdout, isInteractive && isScreen());
   const chat = createConsoleChat({ ...options, output, clock: createClock(), layout: outputLayout });
   return { isInteractive, output, chat };
