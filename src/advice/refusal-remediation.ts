@@ -86,6 +86,7 @@ const HINTS: Readonly<Record<Suggestion['hint'], string>> = {
   'stop-in-place': 'To stop the instances in place instead of moving them, run',
   'package-names': 'Correct the name. To list the pending updates, run',
   'left-out': 'Remove what keeps those packages back, or update them separately. To check afterward, run',
+  'keep-held': 'Keep the update that has failed on a host held until a newer version is out. To see which, run',
   except: 'To install only the other updates, run',
   hold: 'To install only the other updates, hold those packages with apt-mark hold, and run',
   'by-name': 'To reboot anyway, run',

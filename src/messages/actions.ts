@@ -20,6 +20,6 @@ export function formatActiveRun(run: ActiveRun): RichText {
   if (needs === 'new-plan') return richText`${name} is paused and cannot continue: ${lxdCommand(`abort ${id}`)}`;
   if (needs === 'approval') return richText`${name} is paused and needs a new approval: ${lxdCommand(`runs ${id}`)}`;
   return isPaused
-    ? richText`${name} is paused: ${lxdCommand(`resume ${id} retry`)} or ${lxdCommand(`abort ${id}`)}`
+    ? richText`${name} is paused. See why, and how to go on: ${lxdCommand(`runs ${id}`)}`
     : richText`${name} is in progress: ${lxdCommand(`runs ${id}`)}`;
 }

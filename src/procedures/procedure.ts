@@ -37,6 +37,7 @@ export interface Suggestion {
     | 'by-name'
     | 'stop-in-place'
     | 'left-out'
+    | 'keep-held'
     | 'package-names'
     | 'except'
     | 'hold';

@@ -173,7 +173,7 @@ describe('a step whose operation would be refused', () => {
 });
 
 test.for([
-  [undefined, /resume \w+ retry/],
+  [undefined, /how to go on: \/lxd runs \w+/],
   ['approval', /: \/lxd runs \w+$/],
   ['new-plan', /: \/lxd abort \w+$/],
 ] as const)('status gives the next step of a paused run that needs %s', ([needs, command]) => {

@@ -186,12 +186,11 @@ function formatFailureContext(says: HostParams['update-failed']): string | null 
 function draftGoingBack(members: Members, { member, update, fault }: FailedUpdate): StepDraft {
   if (fault.kind === 'unchecked')
     return draftManual('investigate', members, `Check the instances on ${member}, and accept the update if they work`);
-  if (update.kind === 'packages')
-    return draftManual(
-      'investigate',
-      members,
-      `Fix the cause on ${member}, or install the earlier versions of those packages`,
-    );
+  if (update.kind === 'packages') {
+    const how = 'run' in fault ? `, with the commands in the details of run ${fault.run}` : '';
+    const text = `Fix the cause on ${member}, or install the earlier versions of those packages${how}`;
+    return draftManual('investigate', members, text);
+  }
   if (update.previous === null)
     return draftManual('investigate', members, `Fix the cause on ${member}, or install and boot an earlier kernel`);
   const text = `Take ${member} back to its previous kernel, ${update.previous}, with a reboot. Kernel updates stop until you install the metapackage again`;

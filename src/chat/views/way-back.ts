@@ -16,7 +16,7 @@ const MAX_CARD_COMMAND_LENGTH = 400;
 export function cardWayBackBlocks(run: Run): readonly Block[] {
   const leading = findLeadingSuspicion(run);
   const [way] = leading === undefined ? [] : listWaysBack(run, leading);
-  if (way !== undefined && fitsCard(run, way)) return [commandBlock(run, way)];
+  if (way !== undefined && fitsCard(run, way)) return [commandBlock(run, way, WAY_BACK.onlyIfOthersOnline())];
   if (run.explanation?.some(({ code }) => code === 'update-suspected')) return [text(WAY_BACK.inDetails())];
   const hold = findHoldOnOthers(run);
   if (hold === undefined) return [];
@@ -37,8 +37,8 @@ function fitsCard(run: Run, way: HostCommands): boolean {
   return formatChain(run, way).length <= MAX_CARD_COMMAND_LENGTH;
 }
 
-function commandBlock(run: Run, way: HostCommands): Block {
-  return verbatim(formatChain(run, way), REMEDIATION_CARD.runOn(listTruncated(way.members)));
+function commandBlock(run: Run, way: HostCommands, condition = ''): Block {
+  return verbatim(formatChain(run, way), `${REMEDIATION_CARD.runOn(listTruncated(way.members))}${condition}`);
 }
 
 /** The lines are one command, so that a host is not rebooted after a failure, and no question of apt's reads the next line. */

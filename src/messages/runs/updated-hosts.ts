@@ -79,12 +79,14 @@ export function findHoldOnOthers(run: Run): HostCommands | undefined {
   const packages = [...new Set(reversions.flatMap((event) => listPackagesToHold(run, event)))];
   const members = hosts.filter(({ isUpdated }) => !isUpdated).map(({ member }) => member);
   if (packages.length === 0 || members.length === 0) return undefined;
-  const text = 'To keep the next host update from installing those packages on the other hosts, hold them there.';
+  const text =
+    'Hold those packages on the other hosts too, so that apt skips them and later host updates can go ahead.';
   return { text, members, commands: [{ of: 'hold-packages', packages }] };
 }
 
 export const WAY_BACK = {
   stopsKernelUpdates: () => ', which stops kernel updates',
+  onlyIfOthersOnline: () => ', only while all other members are online',
   inDetails: () => 'Details has the commands to go back.',
   holdInDetails: () => 'Details has the command.',
   rebootRisk: (member: string) =>

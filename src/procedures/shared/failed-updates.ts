@@ -20,6 +20,12 @@ export function isHeldUpdate({ says }: Reason): boolean {
   return says.of === 'update-held' || (says.of === 'stop-blocked' && says.blocker.kind === 'kernel-failed');
 }
 
+export function hasFailedVersion({ input }: PlannerContext, packageName: string): boolean {
+  return listHeldUpdates(input.observation).some(
+    ({ update }) => update.kind === 'packages' && update.packages.some(({ name }) => name === packageName),
+  );
+}
+
 function isPartOf(staged: StagedPackage, update: Update): boolean {
   if (update.kind === 'kernel') return isLoadedAtBoot(staged) && staged.name.includes(`-${update.kernel}`);
   return update.packages.some(({ name, version }) => name === staged.name && version === staged.version);

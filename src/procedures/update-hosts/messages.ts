@@ -11,7 +11,7 @@ import {
 } from '../../domain/run/host-results.ts';
 import type { Run } from '../../domain/run/run.ts';
 import { listHostsLeft } from '../../domain/run/window-end.ts';
-import { joinSentences, listAll, listTruncated, plural } from '../../text/grammar.ts';
+import { inflect, joinSentences, listAll, listTruncated, plural } from '../../text/grammar.ts';
 import type { RefusalMessages } from '../../text/refusal-messages.ts';
 import type { ProcedureMessages } from '../procedure.ts';
 import { describeReboots, formatEvacuatedHosts, formatRebootForecast } from '../shared/host-messages.ts';
@@ -42,7 +42,7 @@ export const UPDATE_HOSTS_MESSAGES: ProcedureMessages<'update-hosts'> = {
     return {
       ...reboots,
       action: formatAction(details),
-      rollback: 'None. The first failure pauses the run.',
+      rollback: 'Only by hand. The first failure pauses the run.',
       warnings: [
         ...listLeftOutWarnings(updates, getPackaging(plan).product, { hasDetails: true }),
         ...reboots.warnings,
@@ -100,17 +100,23 @@ function formatRebootCount({ hosts, updates }: UpdateDetails): string {
 }
 
 function formatAction(details: UpdateDetails): string {
-  const notable = listNotable(details.updates);
   const order = details.hosts.length === 1 ? '' : ', one host at a time';
   return joinSentences(
     `Install ${formatCounts(details.updates)}${order}.`,
-    notable.length === 0 ? null : `Notable: ${listTruncated(notable)}.`,
+    formatPackageNames(details.updates),
     formatRemovals(details.updates),
     formatRestarts(details),
     formatRebootForecast(details),
     formatPostponedReboots(details),
     formatEvacuatedHosts(details),
   );
+}
+
+function formatPackageNames(updates: readonly HostUpdates[]): string | null {
+  const notable = listNotable(updates);
+  if (notable.length > 0) return `Notable: ${listTruncated(notable)}.`;
+  const names = [...new Set(updates.flatMap(({ packages }) => packages.map(({ name }) => name)))];
+  return names.length === 0 ? null : `${inflect(names.length, 'Package', 'Packages')}: ${listTruncated(names)}.`;
 }
 
 function formatRemovals(updates: readonly HostUpdates[]): string | null {

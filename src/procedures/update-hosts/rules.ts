@@ -12,7 +12,12 @@ import { exceptPackages } from '../../domain/plan/operations/package-names.ts';
 import type { OperationRequest } from '../../domain/plan/operations/requests.ts';
 import { buildNextCommand } from '../../domain/remediation/next-command.ts';
 import type { ProcedureRules, Suggestion } from '../procedure.ts';
-import { dependsOnStaging, guardFailedUpdates, withoutReplacedKernels } from '../shared/failed-updates.ts';
+import {
+  dependsOnStaging,
+  guardFailedUpdates,
+  hasFailedVersion,
+  withoutReplacedKernels,
+} from '../shared/failed-updates.ts';
 import type { PlannerContext } from '../shared/planner-context.ts';
 import { type Reason, refuseIf } from '../shared/reasons.ts';
 import {
@@ -88,8 +93,10 @@ function guardStaging(context: PlannerContext, request: UpdateRequest): readonly
 function suggest(context: PlannerContext, request: UpdateRequest, reasons: readonly Reason[]): Suggestion | null {
   const says = reasons[0]?.says;
   if (says?.of === 'no-updates') {
-    const isLeftOut = says.updates.some(({ leftOut }) => leftOut.some(({ obstacle }) => obstacle !== undefined));
-    return isLeftOut ? { hint: 'left-out', command: buildNextCommand('status', context.input.cluster.name) } : null;
+    const keptBack = says.updates.flatMap(({ leftOut }) => leftOut).filter(({ obstacle }) => obstacle !== undefined);
+    if (keptBack.length === 0) return null;
+    const hint = keptBack.some(({ name }) => hasFailedVersion(context, name)) ? 'keep-held' : 'left-out';
+    return { hint, command: buildNextCommand('status', context.input.cluster.name) };
   }
   if (says?.of === 'unknown-packages')
     return {

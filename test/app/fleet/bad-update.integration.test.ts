@@ -90,7 +90,9 @@ test('a bad kernel is named, and going back stops the run before the next host',
 test('a bad package is downgraded and held, and no later run installs it', async () => {
   const { hosts, card } = await runUntilPaused(BAD_LIBRARY);
   expect(card.text).toMatch(/updated OpenSSL on m2\.\s+Now: To get m2's instances working/);
+  expect(card.text).toContain('On m2, only while all other members are online');
   expect(countCardLines(card.message)).toBeLessThanOrEqual(BUDGET);
+  expect((await hosts.request('status prod')).text).toMatch(/Now: .*commands in the details of run r\w+/);
   await paste(hosts, 'm2', findCommands(card));
   await press(hosts, card, 'Retry step');
   expect(listLabels(card)).toEqual(['Abort', 'Details']);
@@ -99,7 +101,8 @@ test('a bad package is downgraded and held, and no later run installs it', async
   expect(card.text).toContain('On m3 and m1');
   for (const name of ['m1', 'm3']) await paste(hosts, name, findCommands(card));
   await expectWorking(hosts);
-  expect((await hosts.request('update-hosts prod')).text).toContain('no updates that update-hosts can install');
+  const { text } = await hosts.request('update-hosts prod');
+  expect(text).toMatch(/no updates that update-hosts can install.*Keep the update that has failed on a host held/s);
   expect(hosts.listHosts('apt-started')).toEqual(['m2']);
 });
 
