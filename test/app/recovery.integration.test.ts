@@ -359,7 +359,7 @@ describe('reject, abort, wait and runs', () => {
   });
 
   test.each(['status', 'explain'])(
-    '%s suggests resuming a paused run instead of starting a new recovery',
+    '%s points to a paused run instead of starting a new recovery',
     async (command) => {
       setUp();
       const shown = async () =>
@@ -374,7 +374,7 @@ describe('reject, abort, wait and runs', () => {
         await world.store.changeState({ run, from: [from], to, at: world.clock.now, explanation: null, entries: [] });
       }
       const paused = await shown();
-      expect(paused).toContain(`resume ${run} retry`);
+      expect(paused).toMatch(new RegExp(`is paused.*runs ${run}`));
       expect(paused).not.toMatch(/recover prod|Plan/);
     },
   );

@@ -201,7 +201,7 @@ describe('what to do next', () => {
     }
     world.observation = healthy;
     const card = await read('alice', 'explain prod');
-    expect(card).toMatch(new RegExp(`prod: online, but a run is paused .*/lxd resume ${run} retry.*Show run`));
+    expect(card).toMatch(new RegExp(`prod: online, but a run is paused .*/lxd runs ${run}.*Show run`));
     expect(card).not.toMatch(/healthy/i);
   });
 
