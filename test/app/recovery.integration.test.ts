@@ -358,26 +358,23 @@ describe('reject, abort, wait and runs', () => {
     expect(world.released).toEqual([run]);
   });
 
-  test.each(['status', 'explain'])(
-    '%s points to a paused run instead of starting a new recovery',
-    async (command) => {
-      setUp();
-      const shown = async () =>
-        JSON.stringify((await world.type('alice', `${command} prod`)).map(({ message }) => message));
-      expect(await shown()).toMatch(/recover prod|Plan/);
-      const run = await draft();
-      await world.type('bob', 'approve');
-      for (const [from, to] of [
-        ['approved', 'running'],
-        ['running', 'paused'],
-      ] as const) {
-        await world.store.changeState({ run, from: [from], to, at: world.clock.now, explanation: null, entries: [] });
-      }
-      const paused = await shown();
-      expect(paused).toMatch(new RegExp(`is paused.*runs ${run}`));
-      expect(paused).not.toMatch(/recover prod|Plan/);
-    },
-  );
+  test.each(['status', 'explain'])('%s points to a paused run instead of starting a new recovery', async (command) => {
+    setUp();
+    const shown = async () =>
+      JSON.stringify((await world.type('alice', `${command} prod`)).map(({ message }) => message));
+    expect(await shown()).toMatch(/recover prod|Plan/);
+    const run = await draft();
+    await world.type('bob', 'approve');
+    for (const [from, to] of [
+      ['approved', 'running'],
+      ['running', 'paused'],
+    ] as const) {
+      await world.store.changeState({ run, from: [from], to, at: world.clock.now, explanation: null, entries: [] });
+    }
+    const paused = await shown();
+    expect(paused).toMatch(new RegExp(`is paused.*runs ${run}`));
+    expect(paused).not.toMatch(/recover prod|Plan/);
+  });
 
   test('runs lists all runs, and shows a single run with its step output', async () => {
     setUp();
