@@ -102,7 +102,7 @@ function isSelected({ size, vias, only }: Stage, line: Line, via: Interface): bo
 
 async function openStage(cleanup: Cleanup, plan: Plan, size: string, dataDir: string): Promise<Stage> {
   const [dimension, factor] = size.split('-');
-  select(dimension, ['usual', ...Object.keys(USUAL)]);
+  selectNames(dimension, ['usual', ...Object.keys(USUAL)]);
   const { history, instances, clusters } = { ...USUAL, [dimension]: USUAL[dimension] * Number(factor) };
   const folder = makeTemporaryDirectory('lockstep-bench-');
   cleanup.push(async () => folder.remove());
