@@ -1,10 +1,18 @@
 /** Golden files for a group of named planner inputs. See `golden.ts` for the format. */
+import { readdirSync, readFileSync } from 'node:fs';
 import { expect } from 'vitest';
-import { SCENARIOS } from '../../domain/goldens/scenarios/index.ts';
-import { answerGolden, formatWording, joinGoldens, type Message, scenarioGolden, withHeading } from './golden.ts';
+import { answerGolden, formatWording, joinGoldens, type Message, withHeading } from './golden.ts';
 import type { FormattedAnswer } from './planning.ts';
 
-let scenarioMessages: readonly Message[] | undefined;
+const SCENARIO_WORDING = new URL('../../domain/goldens/wording/', import.meta.url);
+
+/** Reads the scenarios' messages from their golden files, which `npm test` checks and an update rewrites first. */
+function readScenarioMessages(): readonly Message[] {
+  return readdirSync(SCENARIO_WORDING).flatMap((file) => {
+    const lines = readFileSync(new URL(file, SCENARIO_WORDING), 'utf8').matchAll(/^(.*?): (.*)$/gm);
+    return [...lines].map(([, key, text]): Message => [key, text]);
+  });
+}
 
 /** Checks `decisions/NAME.txt`, and `wording/NAME.txt` for the messages that no scenario produces. */
 export async function expectPlannerGolden(
@@ -22,7 +30,6 @@ export async function expectPlannerGolden(
     }),
   );
   await expect(decisions.join('\n')).toMatchFileSnapshot(`decisions/${name}.txt`);
-  scenarioMessages ??= SCENARIOS.flatMap((scenario) => scenarioGolden(scenario).messages);
-  const wording = formatWording(messages, scenarioMessages);
+  const wording = formatWording(messages, readScenarioMessages());
   if (wording !== '') await expect(wording).toMatchFileSnapshot(`wording/${name}.txt`);
 }
