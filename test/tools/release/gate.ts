@@ -211,7 +211,7 @@ const STORIES = {
   'test/app/problems/health.integration.test.ts': NONE,
   'test/app/problems/incidents.integration.test.ts': NONE,
   'test/app/problems/update.integration.test.ts': NONE,
-  'test/app/report-form.integration.test.ts': ['in discord'],
+  'test/app/report-form.integration.test.ts': NONE,
   'test/app/taken-back.integration.test.ts': ['a note that is taken back', 'in a console'],
   'test/app/two-people.integration.test.ts': [
     'for every link',
@@ -250,6 +250,7 @@ const STORIES = {
 
 const WHOLE_PRODUCT = {
   'test/adapters/discord/failures.sampled.test.ts': NONE,
+  'test/adapters/http/client.integration.test.ts': NONE,
   'test/adapters/sqlite/query-plans.integration.test.ts': NONE,
   'test/adapters/ssh/queue.integration.test.ts': NONE,
   'test/adapters/ssh/transfer.integration.test.ts': ['node-ssh copies binary chunks in restricted'],
@@ -273,7 +274,7 @@ const WHOLE_PRODUCT = {
   'test/suites/e2e/listings.integration.test.ts': NONE,
   'test/suites/e2e/ok-to-stop.integration.test.ts': NONE,
   'test/suites/e2e/shell.integration.test.ts': ['takes no name but the login'],
-  'test/suites/e2e/stop.integration.test.ts': ['while a probe hangs'],
+  'test/suites/e2e/stop.integration.test.ts': NONE,
   'test/suites/e2e/usage.integration.test.ts': NONE,
   'test/suites/journeys/sample.integration.test.ts': NONE,
   'test/suites/qualification/forecast/recordings.integration.test.ts': NONE,
