@@ -5,7 +5,7 @@ COMMIT=$(git -C "$ROOT" -c safe.directory='*' rev-parse HEAD)
 CI_USER=lockstep-ci
 APT_INSTALL='DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends'
 # Node.js 20 may have to compile the database driver, which takes minutes with full optimization.
-NPM_CI='CFLAGS=-O1 CXXFLAGS=-O1 JOBS=max npm ci'
+NPM_CI='CFLAGS=-Og CXXFLAGS=-Og JOBS=max npm ci'
 RUN_TESTS='npx vitest run --config test/vitest.config.ts'
 # Log lines shown for a failed stage. With the heading and the totals they fit in the last 60 lines of output.
 # A failure report (test/support/runner/failure-report.ts) is shorter than this.
