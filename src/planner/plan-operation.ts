@@ -13,7 +13,7 @@ import type { Reason } from '../procedures/shared/reasons.ts';
 import { adviseAccess, toAccessReason } from './access.ts';
 import { listSteps } from '../procedures/request-access.ts';
 import type { PlannerResult } from './planner-result.ts';
-import type { RefusalAdvice } from '../domain/remediation/remediation-step.ts';
+import { findRequest, type RefusalAdvice } from '../domain/remediation/remediation-step.ts';
 import { selectRefusalAdvice, toAdvice } from '../advice/refusal-remediation.ts';
 import { buildPlan } from './build-plan.ts';
 import { declaresDead } from '../domain/common/operation-names.ts';
@@ -66,11 +66,17 @@ function suggestNextStep(
   // A procedure's rules expect every requested member to be part of the cluster.
   const { suggest } = guardRemovedMembers(context, request).length === 0 ? getRules(request) : {};
   const suggested = suggest?.(context, request, reasons) ?? null;
+  const details = { reasons, possible: null, defaultBlockers: [] };
+  if (suggested?.hint === 'except' || suggested?.hint === 'hold') {
+    // The other updates can wait for an operation that the cluster needs now, such as the restore of a member.
+    const advice = selectRefusalAdvice(context, cluster, details, request);
+    if (findRequest(advice.next) !== null) return advice;
+  }
   if (suggested !== null && !isRefusedToo(context, request, suggested)) return { next: toAdvice(suggested) };
   if (reasons.every(({ code }) => code === 'nothing-to-do')) {
     return { next: toAdvice({ hint: 'nothing', command: buildNextCommand('status', cluster.name) }) };
   }
-  return selectRefusalAdvice(context, cluster, { reasons, possible: null, defaultBlockers: [] }, request);
+  return selectRefusalAdvice(context, cluster, details, request);
 }
 
 /** A procedure tries other options against its own rules alone, which leave out the stop check of every plan. */

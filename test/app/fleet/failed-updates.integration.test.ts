@@ -102,6 +102,22 @@ describe('a kernel that has failed in a run', () => {
     expect(hosts.listHosts('apt-started')).toEqual(['m2']);
   });
 
+  test('leads to the other updates only once its host is restored', async () => {
+    const offers = [...UPDATES.kernel, ...UPDATES.openssh];
+    const hosts = await pauseOnM2(offers, ({ site }) => (site.member('m2').faults.failsToBoot = true));
+    await hosts.abort();
+    selectOldKernel(hosts.site.member('m2'));
+    powerOn(hosts.site.world, hosts.site.member('m2'));
+    await hosts.team.watch(1);
+    const refusal = await hosts.ask('update-hosts prod');
+    expect(refusal).toMatch(/would get kernel.*restore prod m2/s);
+    expect(refusal).not.toContain('--except');
+
+    await hosts.request('restore prod m2');
+    await hosts.approve();
+    expect(await hosts.ask('update-hosts prod')).toContain('update-hosts prod --except linux');
+  });
+
   test('has worked once the failed step passes on it', async () => {
     const hosts = await pauseOnM2(UPDATES.kernel, failCheckOnce);
     expect(await hosts.ask('status prod')).toContain(`m2 has failed with kernel ${NEW}`);
