@@ -168,6 +168,12 @@ export class Operator {
     await this.#proceed(Infinity);
   }
 
+  /** Marks the step of a paused run as done, and waits until the run has ended or paused again. */
+  async markDone(): Promise<void> {
+    await this.#type(`resume ${this.#card.run} done --no-wait`, 'bob');
+    await this.#proceed(Infinity);
+  }
+
   async goBack(how: 'removal' | 'boot menu'): Promise<void> {
     const simulation = this.#simulation;
     for (const member of simulation.world.state.members.filter((one) => runsBadUpdate(one) && hasSsh(one))) {

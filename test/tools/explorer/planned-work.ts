@@ -1,6 +1,7 @@
 /**
  * A rolling restart or reboot of a healthy cluster that is in use. Without a fault, it must be planned, succeed with one
- * approval, and name what the users have changed. If an instance dies or a stop script shuts it down, it must pause.
+ * approval, and name what the users have changed. If an instance dies or a stop script shuts it down, it must pause. It
+ * also pauses if users stop all instances of a member that has just rebooted, because LXD records crashes the same way.
  */
 import { startAndRecord } from '../../../src/simulator/model/evacuation.ts';
 import { listRunningOperations } from '../../../src/simulator/model/operations.ts';
@@ -109,10 +110,24 @@ async function expectPause(stage: Stage, work: PlannedWork, { instance: victim, 
   release();
 }
 
+/** Returns whether the step was marked as done, which the simulator must show to be right. */
+async function confirmStopsByUsers(stage: Stage, work: PlannedWork): Promise<boolean> {
+  const { simulation, users, operator } = stage;
+  const [, name] = /paused on (m\d), because all instances on this member have stopped/.exec(operator.card.text) ?? [];
+  if (name === undefined) return false;
+  const { instances } = simulation.member(name);
+  const stopped = instances.filter((one) => users.expected.get(one.name) === 'stopped');
+  demand(stopped.length >= 2 && instances.every(({ pid }) => pid === null), 'false pause', name);
+  note(stage, work, 'pauses because users have stopped all instances of a member');
+  await operator.markDone();
+  return true;
+}
+
 async function expectSuccess(stage: Stage, work: PlannedWork, start: Snapshot): Promise<void> {
   const { truth, users, operator } = stage;
   await operator.awaitRun();
-  demand(operator.card.state === 'succeeded', 'users fail a run', `the run is ${operator.card.state}`);
+  const end = (await confirmStopsByUsers(stage, work)) ? 'accepted' : 'succeeded';
+  demand(operator.card.state === end, 'users fail a run', `the run is ${operator.card.state}`);
   for (const situation of [...truth.listStopSituations(), 'succeeds']) note(stage, work, situation);
   const running = truth.listRunningCopies().map(({ name }) => name);
   demand(new Set(running).size === running.length, 'instance runs twice', running.join());

@@ -1188,6 +1188,41 @@ const ENTRIES: readonly Regression<Partial<Story> & Pick<Story, 'seed' | 'action
       ],
     },
   },
+  {
+    name: 'a refusal of a failed kernel restores the evacuated member before it offers the other updates',
+    reaches: ['update-hosts aborted', 'update-failed', 'member-evacuated'],
+    story: {
+      seed: 1032943,
+      size: 5,
+      series: 'incus',
+      hasHealing: true,
+      yieldsToOldLeader: true,
+      hosts: {
+        m1: { updates: ['withoutReboot'], bootsOldKernel: false },
+        m2: { updates: [], bootsOldKernel: false },
+        m3: { updates: [], bootsOldKernel: false },
+        m4: { updates: ['withoutReboot'], bootsOldKernel: false },
+        m5: { updates: ['withoutReboot'], bootsOldKernel: false },
+      },
+      badUpdate: { carrier: 'kernel', harm: 'connectivity', isInstalled: false },
+      keepsFirstInstances: false,
+      users: { load: 'light', shutdownTimeoutMin: 0 },
+      actions: [
+        { kind: 'request', line: 'update-hosts prod', steps: 8 },
+        { kind: 'abort' },
+        { kind: 'request', line: 'update-hosts prod', steps: 11 },
+      ],
+    },
+  },
+  {
+    name: 'a reboot pauses if users stop all instances of a member, and goes on once that is confirmed',
+    reaches: ['work: reboot pauses because users have stopped all instances of a member', 'work: reboot succeeds'],
+    story: {
+      seed: 1032859,
+      users: { load: 'light', shutdownTimeoutMin: 5 },
+      actions: [{ kind: 'planned work', line: 'reboot prod', approvalS: 20 }],
+    },
+  },
 ];
 
 export const REGRESSIONS: readonly Regression[] = ENTRIES.map((entry) => ({
