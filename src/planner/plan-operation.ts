@@ -79,10 +79,11 @@ function suggestNextStep(
   return selectRefusalAdvice(context, cluster, details, request);
 }
 
-/** A procedure tries other options against its own rules alone, which leave out the stop check of every plan. */
+/** A procedure knows its own rules alone, which leave out the stop check of every plan and the rules of a restart. */
 function isRefusedToo(context: PlannerContext, request: OperationRequest, { hint, command }: Suggestion): boolean {
-  if (hint !== 'stop-in-place') return false;
-  return findBlockers(context, { ...request, options: command.options }).length > 0;
+  const { name, members = [], options } = command;
+  if (name === 'restart' && request.name !== name) return findBlockers(context, { name, members, options }).length > 0;
+  return hint === 'stop-in-place' && findBlockers(context, { ...request, options }).length > 0;
 }
 
 /** Returns why the stage must not stop its daemons now, or an empty list. No procedure can opt out of this. */

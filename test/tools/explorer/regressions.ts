@@ -1223,6 +1223,22 @@ const ENTRIES: readonly Regression<Partial<Story> & Pick<Story, 'seed' | 'action
       actions: [{ kind: 'planned work', line: 'reboot prod', approvalS: 20 }],
     },
   },
+  {
+    name: 'a refused quorum recovery offers no restart that a firewall would defeat',
+    reaches: ['member-unreachable'],
+    story: {
+      seed: 7141027,
+      size: 5,
+      series: 'incus',
+      neverReturning: ['m1', 'm2', 'm3', 'm4', 'm5'],
+      users: { load: 'light', shutdownTimeoutMin: 5 },
+      actions: [
+        { kind: 'fault', fault: 'firewall', members: ['m1', 'm2', 'm5'], waitS: 30 },
+        { kind: 'fault', fault: 'power loss', members: ['m5'], waitS: 5 },
+        { kind: 'request', line: 'recover-quorum prod SILENT', steps: Infinity },
+      ],
+    },
+  },
 ];
 
 export const REGRESSIONS: readonly Regression[] = ENTRIES.map((entry) => ({
