@@ -172,6 +172,8 @@ export class Operator {
   async markDone(): Promise<void> {
     await this.#type(`resume ${this.#card.run} done --no-wait`, 'bob');
     await this.#proceed(Infinity);
+    // The card says who marked the step, and may then have to leave the changed instances to Details.
+    await this.#type(`runs ${this.#card.run}`);
   }
 
   async goBack(how: 'removal' | 'boot menu'): Promise<void> {

@@ -116,8 +116,9 @@ async function confirmStopsByUsers(stage: Stage, work: PlannedWork): Promise<boo
   const [, name] = /paused on (m\d), because all instances on this member have stopped/.exec(operator.card.text) ?? [];
   if (name === undefined) return false;
   const { instances } = simulation.member(name);
-  const stopped = instances.filter((one) => users.expected.get(one.name) === 'stopped');
-  demand(stopped.length >= 2 && instances.every(({ pid }) => pid === null), 'false pause', name);
+  const stopped = new Set(users.changes.filter(({ kind }) => kind === 'stop').map(({ instance }) => instance));
+  const isWanted = instances.every((one) => one.pid === null && users.expected.get(one.name) !== 'running');
+  demand(stopped.size >= 2 && isWanted, 'false pause', name);
   note(stage, work, 'pauses because users have stopped all instances of a member');
   await operator.markDone();
   return true;
