@@ -140,13 +140,13 @@ const DECISIONS: readonly Journey[] = [
     },
   },
   {
-    name: 'a pause and the retry that status names',
+    name: 'a pause and the retry to which status leads',
     scenario: 'evacuation-fails',
     runs: ['evacuate'],
     async play(team) {
       await requestEvacuation(team, MOVE);
       await team.approve();
-      await team.copy('ada', await team.status(), 'resume');
+      await team.copy('ada', await team.copy('ada', await team.status(), 'runs'), 'resume');
     },
   },
   {
