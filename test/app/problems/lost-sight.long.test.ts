@@ -105,6 +105,8 @@ function buildRepaired({ configured }) {
     records,
     clusterList: [],
     isDiskReadOnly: false,
+    // A failed kernel stays held back until it has worked, or all hosts run a newer one.
+    kernels: { running: '9.0.0', installed: [{ version: '9.0.0', installedAt: 0 }] },
   };
   return withTestedLinks(buildObservation({ members: configured.map(({ name }) => ({ name, facts })) }));
 }
