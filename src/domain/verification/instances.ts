@@ -42,7 +42,9 @@ export function traceInstances({ start, baseline, record, observation }: Instanc
   const areRecordsRead = readPlacement(observation.members).stopped !== null;
   const trace = ({ name, member, isRecorded }: InstanceAtStart): Outcome => {
     const [history = [], runsOn] = [histories.get(name), memberNames(copies.get(name) ?? [])];
-    if (runsOn.includes(member)) return judgeRestart(history);
+    // A later change on another member is that of a second copy.
+    const ownLength = history.findLastIndex((change) => change.member === member) + 1;
+    if (runsOn.includes(member)) return judgeRestart(history.slice(0, ownLength));
     if (runsOn.length > 0 && areRecordsRead) return 'moved';
     if (isStoppedByUser(history)) return 'stopped';
     if (history.at(-1)?.kind === 'deleted' && isRecorded) return 'deleted';

@@ -54,6 +54,7 @@ test('a crash that the daemon has recorded as a stop is not taken for a user’s
 describe('a run goes on if its instance', () => {
   test.for([
     ['has kept its process', { m1: [WEB1] }, {}, 'unchanged'],
+    ['has kept its process beside a second copy', { m1: [WEB1], m2: [started('web1', 1050)] }, {}, 'unchanged'],
     ['was stopped', { records: { stopped: ['web1'] } }, {}, 'stopped'],
     ['was deleted', { records: { names: [] } }, {}, 'deleted'],
     ['was moved', { m2: [started('web1', 1050)] }, {}, 'moved'],
