@@ -153,6 +153,9 @@ export function isAnnounced(
   if (service !== null) return finding.severity !== 'critical' && interruptsServices;
   // An instance that the run has moved can be on any member. The run's result names those that it has left stopped.
   if (kind === 'instance-down' && finding.says.obstacle === 'moving') return true;
+  // A daemon can stay connected to a leader whose host has gone down. The finding names that host for 2 minutes at most.
+  const lost = kind === 'member-unresponsive' && finding.severity !== 'critical' ? finding.says.lost : undefined;
+  if (lost?.every((member) => covers(member, 'host')) === true) return true;
   const check = getFindingCheck(finding);
   if (changesVersions && (check === 'versions' || check === 'snap' || kind === 'patch-left-over')) return isAlone;
   if (followsAbsence && isAlone && [...members.keys()].some((member) => covers(member, 'daemon'))) return true;
