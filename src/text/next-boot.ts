@@ -47,6 +47,8 @@ export function formatBootDoubt(member: string, doubt: BootDoubt): string {
       return `The ZFS version of the next kernel could not be read from ${member}, so it is unknown whether the LXD snap has tools for it. Check there that modinfo is installed and finds the module.`;
     case 'pools':
       return `The storage pools of ${member} could not be listed, and the LXD snap has no tools for the ZFS module of its next kernel.`;
+    case 'other-hosts':
+      return `The instances or pools of the hosts that run ${member}'s next kernel could not be read, so it is unknown whether they work with it. Check them with status.`;
     default:
       return assertNever(doubt);
   }

@@ -2,6 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { requireMemberName } from '../../src/domain/common/ids.ts';
 import { err, ok } from '../../src/domain/common/result.ts';
+import { assessNextBoot } from '../../src/domain/diagnosis/shared/next-boot.ts';
 import { listTightPools } from '../../src/domain/maintenance/stop-checks/space.ts';
 import type { InstalledKernel } from '../../src/domain/observation/boot-facts.ts';
 import type { MaintenanceFacts, MemberInstance } from '../../src/domain/observation/maintenance-facts.ts';
@@ -133,6 +134,16 @@ describe('a host that would not come back', () => {
     ['pools', { ...withZfs('2.3.1'), pools: null }],
   ] as const)('the doubt "%s" does not pass', ([bootDoubt, facts]) => {
     expect(listBlockers('reboot m2', onM2(facts))).toMatchObject([{ kind: 'unknown', bootDoubt }]);
+  });
+
+  test.for([
+    [{}, { kind: 'safe' }],
+    [{ instances: null }, { kind: 'unknown', doubt: 'other-hosts' }],
+    [{ pools: null }, { kind: 'unknown', doubt: 'other-hosts' }],
+  ])('the host that already runs the next kernel must be readable: %j', ([facts, outlook]) => {
+    const m3 = { ...withKernels({}, {}, { running: NEW }), ...facts };
+    const { observation } = buildInput({ facts: { m2: withKernels({}, {}), m3 } });
+    expect(assessNextBoot(observation, observation.members[1])).toEqual(outlook);
   });
 
   test('while apt installs a kernel, status neither warns nor advises the reboot', () => {

@@ -68,6 +68,16 @@ export function findFailedKernels(observation: ClusterObservation): readonly Fai
   });
 }
 
+/** Whether hosts run the kernel, but none of them could be read well enough to show a fault. */
+export function isKernelUnjudged({ members }: ClusterObservation, kernel: string): boolean {
+  const hosts = members.filter((host) => host.facts?.kernels?.running === kernel && isServing(host));
+  const isUnread = ({ facts }: MemberObservation): boolean =>
+    facts?.instances === null ||
+    facts?.pools === null ||
+    facts?.failedParts.some(({ part }) => part === 'records') === true;
+  return hosts.length > 0 && hosts.every(isUnread);
+}
+
 /** Without its database, the daemon fails to load every pool and network. */
 function isServing(host: MemberObservation): boolean {
   return host.facts?.ready === 'ready' && hasLiveRead(host);

@@ -4,10 +4,10 @@ import type { Kernels } from '../../observation/boot-facts.ts';
 import type { ClusterObservation, MemberObservation } from '../../observation/observation.ts';
 import { hasZfsTools, toZfsSeries } from '../../observation/zfs-tools.ts';
 import { listNextKernels } from '../facts/kernels.ts';
-import { isHeldFrom, isRebootDue, listHeldUpdates } from './failed-updates.ts';
+import { isHeldFrom, isKernelUnjudged, isRebootDue, listHeldUpdates } from './failed-updates.ts';
 
 /** `installing`: apt or dpkg is at work. The others name what could not be read. */
-export type BootDoubt = 'installing' | 'packages' | 'zfs-version' | 'pools';
+export type BootDoubt = 'installing' | 'packages' | 'zfs-version' | 'pools' | 'other-hosts';
 
 export type BootOutlook =
   | { readonly kind: 'safe' }
@@ -30,7 +30,8 @@ export function assessNextBoot(cluster: ClusterObservation, host: MemberObservat
     checkFailedKernel(cluster, host) ??
     checkFailedPackages(cluster, host) ??
     checkInitrd(host) ??
-    checkZfsTools(host) ?? { kind: 'safe' }
+    checkZfsTools(host) ??
+    checkOtherHosts(cluster, host) ?? { kind: 'safe' }
   );
 }
 
@@ -54,9 +55,18 @@ function checkPackages({ facts }: MemberObservation): BootOutlook | null {
   };
 }
 
+function listUntriedKernels(host: MemberObservation): readonly string[] {
+  const versions = listNextKernels(host).map(({ version }) => version);
+  return versions.filter((version) => version !== host.facts?.kernels?.running);
+}
+
+function checkOtherHosts(cluster: ClusterObservation, host: MemberObservation): BootOutlook | null {
+  const isUnjudged = listUntriedKernels(host).some((kernel) => isKernelUnjudged(cluster, kernel));
+  return isUnjudged ? { kind: 'unknown', doubt: 'other-hosts' } : null;
+}
+
 function checkFailedKernel(cluster: ClusterObservation, host: MemberObservation): BootOutlook | null {
-  const untried = listNextKernels(host).filter(({ version }) => version !== host.facts?.kernels?.running);
-  for (const { version: kernel } of untried) {
+  for (const kernel of listUntriedKernels(host)) {
     const failure = listHeldUpdates(cluster).find(
       (held) =>
         held.update.kind === 'kernel' && held.update.kernel === kernel && isHeldFrom(held, cluster, host.member),

@@ -92,6 +92,7 @@ const LESS_SPECIFIC: Readonly<Record<string, readonly string[]>> = {
   'self-healing-version': ['daemon-down starting'],
   'row-ahead': ['crash-loop-other-cause'],
   'evacuation-unfinished': ['member-evacuated'],
+  'reboot-unsafe': ['reboot-due'],
   'address-missing': ['member-unresponsive'],
   'name-outdated': ['inventory-mismatch'],
   'member-removed': ['inventory-mismatch', 'own-row-missing', 'stale-entry'],
