@@ -11,5 +11,5 @@ test.for([
   ['hangs for longer than a reconnection takes', 'warning', undefined, false],
 ])('whether a reboot has announced a hanging member that %s', ([, severity, lost, isExpected]) => {
   const finding = { ...aFinding('member-unresponsive', severity, 'm3'), says: { request: 'database', lost } };
-  expect(isAnnounced(finding, REBOOTS_M1, new Set(['m1', 'm3', ...(lost ?? [])]))).toBe(isExpected);
+  expect(isAnnounced(finding, REBOOTS_M1, new Set(['m1', 'm3']))).toBe(isExpected);
 });
