@@ -25,6 +25,7 @@ const LEFTOVERS: ReadonlySet<RunEvent['code']> = new Set([
   'reboot-left',
   'window-closed',
   'copies-left',
+  'move-copies',
   'quorum-unfinished',
   'host-not-back',
   'still-evacuated',

@@ -236,7 +236,7 @@ function outcomeBlocks(run: Run, now: number): readonly Block[] {
 }
 
 function leavesWorkOpen({ code: event }: RunEvent): boolean {
-  return ['not-in-step', 'kernel-unused', 'reboot-left', 'window-closed'].includes(event);
+  return ['not-in-step', 'kernel-unused', 'move-copies', 'reboot-left', 'window-closed'].includes(event);
 }
 
 function hasRebootedNothing(run: Run): boolean {

@@ -347,6 +347,8 @@ interface OutcomeEvents {
   /** Where the instances are that an unfinished run has evacuated. */
   'instances-moved': { readonly moved: readonly PlacedInstance[] };
   'instances-changed': { readonly changes: readonly ChangedInstances[] };
+  /** The instances that have the temporary name of a move. */
+  'move-copies': { readonly names: readonly string[]; readonly all: number };
   /** `stopped` have no process on any member that was read, and `unread` are the other members. */
   instances: { readonly differing: readonly InstanceDifference[] } & Record<'stopped' | 'unread', readonly string[]>;
   'kernel-unused': { readonly hosts: readonly (UnusedKernel & { readonly member: MemberName })[] };

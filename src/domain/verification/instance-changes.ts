@@ -21,6 +21,9 @@ const OWN_CHANGES: readonly (readonly [StepKind, readonly InstanceChange[]])[] =
   ['stop-plain', ['restarted', 'stopped']],
 ];
 
+/** LXD 5.0 moves an instance by copying it to this name, deleting the original, and renaming the copy. */
+const MOVE_COPY = /(?:^|_)lxd-move-of-[0-9a-f-]{36}$/;
+
 /** Returns the events that name the instances which the daemons started, the steps repaired, or others changed. */
 export function reportInstanceChanges(
   { plan, steps }: Pick<Run, 'plan' | 'steps'>,
@@ -46,7 +49,15 @@ export function reportInstanceChanges(
     ...reportRepairs(steps, 'ended'),
     ...reportRepairs(steps, 'started'),
     ...(changes.length === 0 ? [] : [{ code: 'instances-changed', changes } as const]),
+    ...reportMoveCopies(evidence),
   ];
+}
+
+/** A user's move is cut off if its target stops meanwhile, or has just started and still counts as offline. */
+function reportMoveCopies({ observation }: InstanceEvidence): readonly RunEvent[] {
+  const records = observation.members.find(({ facts }) => facts?.records !== undefined)?.facts?.records ?? [];
+  const copies = records.flatMap(({ names }) => names.filter((name) => MOVE_COPY.test(name)).map((name) => ({ name })));
+  return copies.length === 0 ? [] : [{ code: 'move-copies', ...summarize(copies) }];
 }
 
 /** An evacuation or a restore also starts an instance that has died while it was away, or that a user has moved. */

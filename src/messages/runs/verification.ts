@@ -105,6 +105,13 @@ export function formatInstanceChanges(changes: readonly ChangedInstances[]): str
   return `Changes made outside this run: ${clauses.join('; ')}.`;
 }
 
+export function formatMoveCopies({ names, all }: RunEvent<'move-copies'>, { client }: Packaging): string {
+  return (
+    `${formatNames(names, all)} ${inflect(all, 'has', 'have')} the temporary name of a move. Unless that move is still running, it was cut off. ` +
+    `If the original instance is gone, such a copy has its data: give it the old name with ${client} rename. Otherwise, delete the copy.`
+  );
+}
+
 /** Says where instances have gone, as in `db3 and web3 to m1`. */
 export function formatMoves(moved: readonly PlacedInstance[]): string {
   const members = [...new Set(moved.map(({ member }) => member))];

@@ -4,7 +4,7 @@ import { reportInstanceChanges } from '../../../src/domain/verification/instance
 import { buildStartRecord } from '../../../src/domain/verification/index.ts';
 import { checkInstances, traceInstances } from '../../../src/domain/verification/instances.ts';
 import { advanceInstanceRecord } from '../../../src/domain/run/advance-instances.ts';
-import { formatInstanceChanges } from '../../../src/messages/runs/verification.ts';
+import { formatInstanceChanges, formatMoveCopies } from '../../../src/messages/runs/verification.ts';
 import { diagnose } from '../../../src/advice/triage.ts';
 import { buildFinalObservation, recordProbes } from '../../support/decisions/verification.ts';
 import { NOW } from '../../support/observation/observation.ts';
@@ -153,6 +153,15 @@ describe('the result', () => {
       { code: 'instances-repaired', repair: 'ended', names: ['web1'], all: 1 },
       { code: 'instances-repaired', repair: 'started', names: ['web1', 'shop_ci'], all: 2 },
     ]);
+  });
+
+  test('names the copies that a cut-off move has left in any project', () => {
+    const copy = 'lxd-move-of-c8841d80-e187-4464-999c-be2e930259f3';
+    const records = { names: ['web1', copy, `shop_${copy}`, 'lxd-move-of-mine'] };
+    const events = reportInstanceChanges(runWith('reboot'), buildEvidence({ m1: [WEB1], records }));
+    expect(events).toEqual([{ code: 'move-copies', names: [copy, `shop_${copy}`], all: 2 }]);
+    const text = formatMoveCopies(events[0], { client: 'lxc' });
+    expect(text).toMatch(new RegExp(`^${copy} and .?shop/${copy}.? have the temporary name.*lxc rename`));
   });
 
   test('names ten instances, and counts the others', () => {

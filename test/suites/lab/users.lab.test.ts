@@ -91,13 +91,26 @@ describe.each([
   });
 
   test('a rolling reboot succeeds while users work', async () => {
-    const reboot = async () => expectSucceeded(await run('reboot lab'));
-    await withUsers(lab, reboot);
+    await withUsers(lab, async () => {
+      const end = await run('reboot lab');
+      expectSucceeded(end);
+      return getRunCardJson(end);
+    });
     expect(await onEach('journalctl -q -o cat -u systemd-user-sessions.service | grep -c ^Finished')).toEqual([
       '2',
       '2',
       '2',
     ]);
+  });
+
+  test('a result names the temporary copy that a move has left, and its advice brings the instance back', async () => {
+    const copy = 'lxd-move-of-c8841d80-e187-4464-999c-be2e930259f3';
+    await lab.must('m1', `${pkg.client} init busybox ${copy} --target m3`);
+    const end = await run('restart lab m2');
+    expectSucceeded(end);
+    expect(getRunCardJson(end)).toMatch(new RegExp(`${copy}.* temporary name.* rename`));
+    await lab.must('m1', `${pkg.client} rename ${copy} web9 && ${pkg.client} start web9`);
+    expect(getRunCardJson(await run('restart lab m2'))).not.toContain('temporary name');
   });
 
   // snapd does not change a snap while one of its programs runs, so the snap's users have clients of their own here.

@@ -165,6 +165,20 @@ export class Users {
     await this.#work;
   }
 
+  /** Stops the users, and does with the temporary copies that a run's result names what it advises. */
+  async settleMoveCopies(result: string): Promise<void> {
+    await this.stop();
+    const instances = await readInstanceContents(this.#lab, this.#tools.client);
+    for (const { name, description } of instances) {
+      if (!name.startsWith('lxd-move-of-') || !result.includes(name)) continue;
+      const [, original] = /"(.+)"/.exec(description) ?? [];
+      const isDeleted = this.#expectations.get(original)?.join() === 'absent';
+      const isMissed = !isDeleted && !instances.some((one) => one.name === original);
+      const command = isMissed ? `rename ${name} ${original}` : `delete ${name}`;
+      await this.#lab.must('m1', `${this.#tools.client.join(' ')} ${command}`);
+    }
+  }
+
   /** Stops the users. The cluster must be online, and no member may be evacuated. */
   async judge(): Promise<readonly Violation[]> {
     await this.stop();
