@@ -108,7 +108,8 @@ export function formatInstanceChanges(changes: readonly ChangedInstances[]): str
 export function formatMoveCopies({ names, all }: RunEvent<'move-copies'>, { client }: Packaging): string {
   return (
     `${formatNames(names, all)} ${inflect(all, 'has', 'have')} the temporary name of a move. Unless that move is still running, it was cut off. ` +
-    `If the original instance is gone, such a copy has its data: give it the old name with ${client} rename. Otherwise, delete the copy.`
+    `Such a copy may be all that is left of the instance, so keep it, and give it a name with ${client} rename. ` +
+    'The original still exists only if another instance has the UUID in that name as its volatile.uuid.'
   );
 }
 

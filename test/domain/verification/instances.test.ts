@@ -162,6 +162,8 @@ describe('the result', () => {
     expect(events).toEqual([{ code: 'move-copies', names: [copy, `shop_${copy}`], all: 2 }]);
     const text = formatMoveCopies(events[0], { client: 'lxc' });
     expect(text).toMatch(new RegExp(`^${copy} and .?shop/${copy}.? have the temporary name.*lxc rename`));
+    // A user may have launched a new instance under the old name.
+    expect(text).not.toMatch(/delete/i);
   });
 
   test('names ten instances, and counts the others', () => {

@@ -165,7 +165,7 @@ export class Users {
     await this.#work;
   }
 
-  /** Stops the users, and does with the temporary copies that a run's result names what it advises. */
+  /** Stops the users, and renames each copy that a run's result names. One whose name is taken or given up is deleted. */
   async settleMoveCopies(result: string): Promise<void> {
     await this.stop();
     const instances = await readInstanceContents(this.#lab, this.#tools.client);
